@@ -2,7 +2,9 @@ using AkkaKv.Node;
 
 namespace AkkaKv.Backup;
 
-/// <summary>Runs the asynchronous methods of a backup, restore or copy one step at a time, so that they need no locks and the simulator decides their order.</summary>
+/// <summary>
+/// Runs the asynchronous methods of a backup, restore or copy one step at a time, so that they need no locks and the simulator decides their order.
+/// </summary>
 internal sealed class JobEventLoop(Machine machine, ILog log) : SynchronizationContext
 {
     private readonly SerialQueue _steps = new(machine.Workers, defect => log.Error(defect, "A step has failed"));

@@ -23,7 +23,9 @@ internal sealed class LoopSignal(JobEventLoop loop)
     {
         var waiter = new TaskCompletionSource<bool>();
         _waiters.Add(waiter);
-        using var timer = timeoutMs == long.MaxValue ? null : loop.Machine.Workers.RunAfter(TimeSpan.FromMilliseconds(Math.Max(0, timeoutMs)), () => Wake(waiter, isNotified: false));
+        using var timer = timeoutMs == long.MaxValue
+            ? null
+            : loop.Machine.Workers.RunAfter(TimeSpan.FromMilliseconds(Math.Max(0, timeoutMs)), () => Wake(waiter, isNotified: false));
         using var stopping = stop.Register(() => Wake(waiter, isNotified: false));
         var wasNotified = await waiter.Task;
         _waiters.Remove(waiter);

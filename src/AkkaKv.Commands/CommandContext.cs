@@ -12,7 +12,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands;
 
-/// <summary>Everything a command handler needs: the request, the reply writer, the data, and key lookups that apply expiry and statistics. Each engine reuses one instance for every command, so a handler must not keep any of it after returning.</summary>
+/// <summary>
+/// Everything a command handler needs: the request, the reply writer, the data, and key lookups that apply expiry and statistics. Each engine reuses one
+/// instance for every command, so a handler must not keep any of it after returning.
+/// </summary>
 public sealed class CommandContext
 {
     private Arguments _args;
@@ -61,13 +64,18 @@ public sealed class CommandContext
     /// <summary>For a command on a hash: the fields that it changes.</summary>
     internal ChangedFields ChangedFields { get; }
 
-    /// <summary>Whether a hash lookup may still remove expired fields. Allowed once per command, because the command may hold spans into the hash afterwards.</summary>
+    /// <summary>
+    /// Whether a hash lookup may still remove expired fields. Allowed once per command, because the command may hold spans into the hash afterwards.
+    /// </summary>
     internal bool MayDropFields { get; set; }
 
     /// <summary>Whether the command comes from this server's master. Such commands ignore local expiry and read-only mode.</summary>
     public bool IsFromMaster => Session.Kind == SessionKind.Master;
 
-    /// <summary>Whether the command repeats what another server has executed: this server's master, the source of a slot move, or the source of an import. Only that server decides what has expired.</summary>
+    /// <summary>
+    /// Whether the command repeats what another server has executed: this server's master, the source of a slot move, or the source of an import. Only that
+    /// server decides what has expired.
+    /// </summary>
     internal bool IsReplicated => IsFromMaster || Session.Import is not null || (Session.ReplaysStream && IsFromImportTool);
 
     /// <summary>Whether another server decides what has expired. Also true for a tool in <c>import-mode</c>, which is otherwise an ordinary client.</summary>
@@ -84,7 +92,10 @@ public sealed class CommandContext
     /// <summary>Whether the command may block: not in a transaction or script, and never on the link from a master.</summary>
     public bool MayWait => !IsInTransaction && !IsInScript && !IsFromMaster;
 
-    /// <summary>Sets the connection, the request and the database. Most stay the same from command to command, and a comparison is cheaper than the collector's write barrier.</summary>
+    /// <summary>
+    /// Sets the connection, the request and the database. Most stay the same from command to command, and a comparison is cheaper than the collector's write
+    /// barrier.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void Begin(ClientSession session, in Arguments request, Database database)
     {
@@ -102,8 +113,8 @@ public sealed class CommandContext
     }
 
     /// <summary>
-    /// The entry at <paramref name="key"/> for a command that only reads: counts a keyspace hit or miss and updates the access clock. An expired key counts as missing;
-    /// a master also removes it and propagates that.
+    /// The entry at <paramref name="key"/> for a command that only reads: counts a keyspace hit or miss and updates the access clock. An expired key counts as
+    /// missing; a master also removes it and propagates that.
     /// </summary>
     public Entry LookupRead(ReadOnlySpan<byte> key)
     {
@@ -146,24 +157,34 @@ public sealed class CommandContext
         return IsOrMissing(entry, type);
     }
 
-    /// <summary><see cref="LookupWrite"/> for a command on values of one type; the key may be missing. False: it holds another type, and the error is written.</summary>
+    /// <summary>
+    /// <see cref="LookupWrite"/> for a command on values of one type; the key may be missing. False: it holds another type, and the error is written.
+    /// </summary>
     public bool TryWrite(ReadOnlySpan<byte> key, DataType type, out Entry entry)
     {
         entry = LookupWrite(key);
         return IsOrMissing(entry, type);
     }
 
-    /// <summary>Removes a key whose collection has become empty and publishes its event; Redis has no empty collections. The handler has already signalled the change.</summary>
+    /// <summary>
+    /// Removes a key whose collection has become empty and publishes its event; Redis has no empty collections. The handler has already signalled the change.
+    /// </summary>
     public void RemoveEmptied(ReadOnlySpan<byte> key)
     {
         Database.Remove(key);
         NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key);
     }
 
-    /// <summary>For multi-key commands: prefetches the key at argument <paramref name="first"/> and the following ones, which are <paramref name="step"/> arguments apart. Returns the argument before which to call this again.</summary>
+    /// <summary>
+    /// For multi-key commands: prefetches the key at argument <paramref name="first"/> and the following ones, which are <paramref name="step"/> arguments
+    /// apart. Returns the argument before which to call this again.
+    /// </summary>
     internal int LookAhead(int first, int step) => Engine.LookAhead(Database, Args, first, step);
 
-    /// <summary>Reports that <paramref name="key"/> was created, changed or removed in the selected database. Notifies watching and blocked clients, and makes the command propagate.</summary>
+    /// <summary>
+    /// Reports that <paramref name="key"/> was created, changed or removed in the selected database. Notifies watching and blocked clients, and makes the
+    /// command propagate.
+    /// </summary>
     public void SignalModified(ReadOnlySpan<byte> key) => SignalModified(Database, key);
 
     /// <summary>As <see cref="SignalModified(ReadOnlySpan{byte})"/>, in another database.</summary>
@@ -194,7 +215,10 @@ public sealed class CommandContext
         }
     }
 
-    /// <summary>Publishes the events of a key whose value was replaced as a whole. <paramref name="before"/> is the old <see cref="TypeAt"/>; without one nothing is published.</summary>
+    /// <summary>
+    /// Publishes the events of a key whose value was replaced as a whole. <paramref name="before"/> is the old <see cref="TypeAt"/>; without one nothing is
+    /// published.
+    /// </summary>
     internal void NotifyOverwrite(Database database, ReadOnlySpan<byte> key, DataType? before)
     {
         if (before is { } type)
@@ -216,7 +240,10 @@ public sealed class CommandContext
     /// <summary>Sends the running command unchanged to replicas but not to the AOF, because it changes no data (PUBLISH).</summary>
     public void PropagateToReplicas() => Engine.Propagation.ForceToReplicas();
 
-    /// <summary>Propagates another command instead of the running one. Add its <paramref name="argumentCount"/> arguments, including the name, with <see cref="PropagateArgument(ReadOnlySpan{byte})"/>. Several calls form one transaction. Call it only if something changed.</summary>
+    /// <summary>
+    /// Propagates another command instead of the running one. Add its <paramref name="argumentCount"/> arguments, including the name, with
+    /// <see cref="PropagateArgument(ReadOnlySpan{byte})"/>. Several calls form one transaction. Call it only if something changed.
+    /// </summary>
     public void PropagateInstead(int argumentCount) => PropagateInstead(Database, argumentCount);
 
     /// <summary>As <see cref="PropagateInstead(int)"/>, in another database.</summary>
@@ -294,7 +321,10 @@ public sealed class CommandContext
     public void WrongSubcommand() =>
         Reply.Error($"ERR unknown subcommand or wrong number of arguments for '{ErrorText.Shown(Args[1])}'. Try {ErrorText.Container(Args)} HELP.");
 
-    /// <summary>Updates the access clock of a written <paramref name="entry"/>. Under LFU it does nothing: a new entry has its counter already, and the lookup has counted the use of an existing one.</summary>
+    /// <summary>
+    /// Updates the access clock of a written <paramref name="entry"/>. Under LFU it does nothing: a new entry has its counter already, and the lookup has
+    /// counted the use of an existing one.
+    /// </summary>
     public void Touch(Entry entry)
     {
         if (!Session.IsNoTouch && !Settings.MaxMemoryPolicy.CountsUses)
@@ -303,7 +333,9 @@ public sealed class CommandContext
         }
     }
 
-    /// <summary>Records an access to <paramref name="entry"/> that no lookup has counted: its time (LRU) or frequency (LFU), depending on maxmemory-policy.</summary>
+    /// <summary>
+    /// Records an access to <paramref name="entry"/> that no lookup has counted: its time (LRU) or frequency (LFU), depending on maxmemory-policy.
+    /// </summary>
     public void CountUse(Entry entry)
     {
         if (Session.IsNoTouch || Settings.MaxMemoryPolicy.IgnoresReads)
@@ -318,7 +350,8 @@ public sealed class CommandContext
     }
 
     /// <summary>Whether the running command removes a key, or fields of it, that it finds expired. A write must, even while the slot is handed over.</summary>
-    internal bool MayExpire(ReadOnlySpan<byte> key) => Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !ReadsCopy() ? Engine.Owns(key) : Engine.Expiry.Decides(key));
+    internal bool MayExpire(ReadOnlySpan<byte> key) =>
+        Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !ReadsCopy() ? Engine.Owns(key) : Engine.Expiry.Decides(key));
 
     /// <summary>In import-mode a read must remove nothing: the source may already have extended the key's expiry.</summary>
     private bool ReadsCopy() => Settings.ImportMode && ReadOnlyCommandForms.OnlyReads(Row, Args);

@@ -19,7 +19,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands;
 
-/// <summary>Executes requests against a store, and owns the data, settings, sessions and statistics. <see cref="Dispatcher"/> handles each request. One thread at a time uses an engine. It has no socket or clock of its own, and allocates nothing for a plain GET or SET.</summary>
+/// <summary>
+/// Executes requests against a store, and owns the data, settings, sessions and statistics. <see cref="Dispatcher"/> handles each request. One thread at a time
+/// uses an engine. It has no socket or clock of its own, and allocates nothing for a plain GET or SET.
+/// </summary>
 public sealed class CommandEngine : IDisposable
 {
     private static readonly KeyGrouping SlotGrouping = new(KeySlot.Count, KeySlot.Of);
@@ -165,7 +168,9 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Which writes of the replication stream belong to a slot move.</summary>
     internal SlotMoveMarks MoveMarks { get; }
 
-    /// <summary>The cluster as a session sees it: null for a router's client, which expects a single server. Pass a null session for the node's own view.</summary>
+    /// <summary>
+    /// The cluster as a session sees it: null for a router's client, which expects a single server. Pass a null session for the node's own view.
+    /// </summary>
     internal ClusterState? VisibleCluster(ClientSession? session) => session is { IsRouted: true } ? null : Cluster;
 
     /// <summary>Writes executed commands to the replication stream.</summary>
@@ -297,7 +302,10 @@ public sealed class CommandEngine : IDisposable
     /// <returns>The index of the request before which to prefetch again.</returns>
     public int LookAhead(ClientSession session, RequestBatch batch, int first) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, batch, first);
 
-    /// <summary>Prefetches for requests of several connections that use the database of <paramref name="session"/>; at most as many as <see cref="UpcomingRequests"/> holds.</summary>
+    /// <summary>
+    /// Prefetches for requests of several connections that use the database of <paramref name="session"/>; at most as many as <see cref="UpcomingRequests"/>
+    /// holds.
+    /// </summary>
     public void LookAhead(ClientSession session, ReadOnlySpan<Arguments> requests) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, requests);
 
     /// <inheritdoc cref="Execution.RequestPrefetcher.AtKeys"/>
@@ -307,7 +315,9 @@ public sealed class CommandEngine : IDisposable
     /// <param name="session">The connection.</param>
     /// <param name="request">The request; it is not kept, so its buffer may be reused afterwards.</param>
     /// <param name="nowMs">The time, Unix milliseconds.</param>
-    /// <param name="follows">Whether this request directly follows another executed one. Its timing then starts at that one's end, which saves one of two clock reads.</param>
+    /// <param name="follows">
+    /// Whether this request directly follows another executed one. Its timing then starts at that one's end, which saves one of two clock reads.
+    /// </param>
     public ExecutionResult Execute(ClientSession session, in Arguments request, long nowMs, bool follows = false)
     {
         if (session.IsClosing)
@@ -354,7 +364,10 @@ public sealed class CommandEngine : IDisposable
         }
     }
 
-    /// <summary>Executes a request while a long-running script makes the server answer BUSY. Call it only from <see cref="IServerControl.ServeWhileBusy"/>. Few commands are allowed: killing the script, transaction control and logging in.</summary>
+    /// <summary>
+    /// Executes a request while a long-running script makes the server answer BUSY. Call it only from <see cref="IServerControl.ServeWhileBusy"/>. Few commands
+    /// are allowed: killing the script, transaction control and logging in.
+    /// </summary>
     public ExecutionResult ExecuteWhileBusy(ClientSession session, in Arguments request, long nowMs)
     {
         if (session.IsClosing)
@@ -373,7 +386,9 @@ public sealed class CommandEngine : IDisposable
         return session.Kind == SessionKind.Replica && !session.Output.IsEmpty ? EndReplica(session) : result;
     }
 
-    /// <summary>Disconnects a replica whose command produced a reply, as Redis does. The reply would corrupt the replication stream on that connection.</summary>
+    /// <summary>
+    /// Disconnects a replica whose command produced a reply, as Redis does. The reply would corrupt the replication stream on that connection.
+    /// </summary>
     private ExecutionResult EndReplica(ClientSession session)
     {
         Server.Log(3, $"Replica generated a reply to command '{session.LastCommand?.FullName ?? "<unknown>"}', disconnecting it: {session.Address}");
@@ -404,13 +419,21 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Unblocks a session whose reply has been written. Its host is notified when the running command ends.</summary>
     internal void Unblock(ClientSession session) => Waiting.Finish(session);
 
-    /// <summary>Whether commands that change no data may be sent to replicas. Not on a replica, which only relays; not during a handover, when the stream must not advance; and not without a lease, when another node may be the master.</summary>
+    /// <summary>
+    /// Whether commands that change no data may be sent to replicas. Not on a replica, which only relays; not during a handover, when the stream must not
+    /// advance; and not without a lease, when another node may be the master.
+    /// </summary>
     internal bool MaySendToReplicas => !Replication.IsReplica && !Replication.IsFailingOver && !Replication.IsFenced && !Pause.IsForFailover;
 
-    /// <summary>Whether this server removes expired keys itself. Masters do, unless they are fenced, paused or loading. Loading includes the time until the node knows its role: a removal then would be written into another node's replication history.</summary>
+    /// <summary>
+    /// Whether this server removes expired keys itself. Masters do, unless they are fenced, paused or loading. Loading includes the time until the node knows
+    /// its role: a removal then would be written into another node's replication history.
+    /// </summary>
     internal bool ExpiresKeys(long nowMs) => !Replication.IsReplica && !Replication.IsFenced && !Pause.IsActive(nowMs) && Server.Loading is null;
 
-    /// <summary>Whether a key belongs to this node's shard. Only such keys expire or are evicted here; in a slot that is being imported, the source decides.</summary>
+    /// <summary>
+    /// Whether a key belongs to this node's shard. Only such keys expire or are evicted here; in a slot that is being imported, the source decides.
+    /// </summary>
     internal bool Owns(ReadOnlySpan<byte> key) => Cluster is not { } cluster || cluster.Owns(KeySlot.Of(key));
 
     /// <summary>Runs the queued commands and propagates them as one transaction.</summary>

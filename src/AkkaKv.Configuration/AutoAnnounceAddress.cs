@@ -5,7 +5,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>Resolves <c>announce-host = auto</c> to the local address from which this machine reaches the cluster's first seed. Containers with identical settings thus each announce their own address.</summary>
+/// <summary>
+/// Resolves <c>announce-host = auto</c> to the local address from which this machine reaches the cluster's first seed. Containers with identical settings thus
+/// each announce their own address.
+/// </summary>
 internal static class AutoAnnounceAddress
 {
     private const string Auto = "auto";
@@ -28,7 +31,9 @@ internal static class AutoAnnounceAddress
 
     private static string Find(SettingsLayer effective)
     {
-        IReadOnlyList<string> seeds = effective.Settings.TryGetValue("akkakv.cluster.seeds", out (SettingEntry Entry, SettingSource Source) setting) ? setting.Entry.Items ?? [] : [];
+        IReadOnlyList<string> seeds = effective.Settings.TryGetValue("akkakv.cluster.seeds", out (SettingEntry Entry, SettingSource Source) setting)
+            ? setting.Entry.Items ?? []
+            : [];
         foreach (string text in seeds)
         {
             if (HostPort.TryParse(text, out HostPort seed) && Towards(seed) is { } address)

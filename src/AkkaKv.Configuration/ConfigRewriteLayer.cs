@@ -7,13 +7,17 @@ namespace AkkaKv.Configuration;
 /// <summary>The settings that CONFIG REWRITE has saved, as the last layer of a data node's configuration.</summary>
 internal static class ConfigRewriteLayer
 {
-    /// <summary>Applies each saved setting, unless the configuration's value has changed since it was saved. A damaged file is an error, so that a node never starts without settings that an operator has saved.</summary>
+    /// <summary>
+    /// Applies each saved setting, unless the configuration's value has changed since it was saved. A damaged file is an error, so that a node never starts
+    /// without settings that an operator has saved.
+    /// </summary>
     /// <param name="disk">The disk.</param>
     /// <param name="directory">The node's own directory.</param>
     /// <param name="effective">The configuration; the saved settings are applied to it.</param>
     /// <param name="problems">Receives the errors.</param>
     /// <returns>The paths of the saved settings that were applied, and of those that a changed configuration has overridden.</returns>
-    public static (IReadOnlySet<string> Standing, IReadOnlyList<string> Overruled) Apply(IDisk disk, string directory, SettingsLayer effective, List<string> problems)
+    public static (IReadOnlySet<string> Standing, IReadOnlyList<string> Overruled) Apply(
+        IDisk disk, string directory, SettingsLayer effective, List<string> problems)
     {
         var standing = new HashSet<string>(StringComparer.Ordinal);
         var overruled = new List<string>();
@@ -32,7 +36,8 @@ internal static class ConfigRewriteLayer
                 standing.Add(setting.Path);
                 if (setting.Text is { } text)
                 {
-                    effective.Set(setting.Path, PlainSettingText.Entry(text, declared is null ? null : now.Entry) with { IsRewritten = true }, new SettingSource(file.FilePath));
+                    effective.Set(setting.Path, PlainSettingText.Entry(text, declared is null ? null : now.Entry) with { IsRewritten = true },
+                        new SettingSource(file.FilePath));
                 }
                 else
                 {
@@ -47,7 +52,9 @@ internal static class ConfigRewriteLayer
         return (standing, overruled);
     }
 
-    /// <summary>Removes overruled settings from the file, or they would come back when the configuration is changed back. The caller holds the directory's lock.</summary>
+    /// <summary>
+    /// Removes overruled settings from the file, or they would come back when the configuration is changed back. The caller holds the directory's lock.
+    /// </summary>
     public static void Drop(IDisk disk, string directory, IReadOnlyList<string> overruled, ILogger log)
     {
         if (overruled.Count == 0)

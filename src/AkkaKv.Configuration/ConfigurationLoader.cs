@@ -75,7 +75,10 @@ internal static partial class ConfigurationLoader
         return Complete(disk, effective, AkkaSettings(layer), problems);
     }
 
-    /// <summary>Loads the settings translated from a Redis configuration. They override the environment, which usually comes from the container image rather than from the user.</summary>
+    /// <summary>
+    /// Loads the settings translated from a Redis configuration. They override the environment, which usually comes from the container image rather than from
+    /// the user.
+    /// </summary>
     /// <param name="disk">Holds the files, and the node's directory.</param>
     /// <param name="defaults">The values for settings that are given nowhere else.</param>
     /// <param name="given">The settings from the Redis configuration.</param>
@@ -104,12 +107,14 @@ internal static partial class ConfigurationLoader
 
         if (problems.Count == 0 && settings.Has(RoleSet.Data))
         {
-            Dictionary<string, string> declared = OurEntries(effective).ToDictionary(entry => entry.Key, entry => RewrittenSettings.FingerprintOf(entry.Value.Text));
+            Dictionary<string, string> declared = OurEntries(effective)
+                .ToDictionary(entry => entry.Key, entry => RewrittenSettings.FingerprintOf(entry.Value.Text));
             string declaredUsers = settings.Gateway.UserLines;
             (IReadOnlySet<string> rewritten, overruled) = ConfigRewriteLayer.Apply(disk, settings.StateDirectory, effective, problems);
             if (rewritten.Count > 0)
             {
-                settings = WithMembership(ReadSettings(disk, effective, problems), member, awaited) with { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder };
+                settings = WithMembership(ReadSettings(disk, effective, problems), member,
+                    awaited) with { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder };
             }
 
             settings = settings with { Declared = declared, DeclaredUserLines = declaredUsers, Rewritten = rewritten };
@@ -119,7 +124,8 @@ internal static partial class ConfigurationLoader
             }
             else if (awaited is not null && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
             {
-                problems.Add($"{Path.GetFullPath(settings.StateDirectory)} has data ({string.Join(", ", data)}) of a server without a cluster, which would not be served: start it without one and copy its keys with redis-cli --cluster import, or move the files away");
+                problems.Add($"{Path.GetFullPath(settings.StateDirectory)} has data ({string.Join(", ", data)}) of a server without a cluster, "
+                    + $"which would not be served: start it without one and copy its keys with redis-cli --cluster import, or move the files away");
             }
         }
         return new LoadedConfiguration
@@ -143,7 +149,8 @@ internal static partial class ConfigurationLoader
             DeclaredShard? place = file.Read();
             if (place is null && !file.IsPuttingAside && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
             {
-                problems.Add($"{settings.StateDirectory} has data ({string.Join(", ", data)}) of a node without a shard assignment, which would be lost: akkakv.shards = [\"*\"] is for new nodes. Start it without that and copy its keys, or move the files away");
+                problems.Add($"{settings.StateDirectory} has data ({string.Join(", ", data)}) of a node without a shard assignment, which would be lost: "
+                    + $"akkakv.shards = [\"*\"] is for new nodes. Start it without that and copy its keys, or move the files away");
             }
 
             return settings.WithShard(place);
@@ -259,7 +266,8 @@ internal static partial class ConfigurationLoader
     }
 
     private static SettingsLayer ReadSets(IReadOnlyList<string> sets, SettingsLayer known, List<string> problems) => ReadGiven(
-        sets.Select(set => set.IndexOf('=') is var equals and >= 0 ? (set[..equals].Trim(), set[(equals + 1)..], "--set") : (set, (string?)null, "--set")), known, problems);
+        sets.Select(set => set.IndexOf('=') is var equals and >= 0 ? (set[..equals].Trim(), set[(equals + 1)..], "--set") : (set, (string?)null, "--set")),
+        known, problems);
 
     private static SettingsLayer ReadGiven(IEnumerable<(string Path, string? Text, string Where)> given, SettingsLayer known, List<string> problems)
     {
@@ -286,7 +294,9 @@ internal static partial class ConfigurationLoader
         return HoconParser.Parse(string.Join('\n', lines)).Value.GetObject()!;
     }
 
-    /// <summary>Converts the <c>akka</c> section for the actor system. It is passed as text without substitutions, because Akka.NET has its own HOCON parser.</summary>
+    /// <summary>
+    /// Converts the <c>akka</c> section for the actor system. It is passed as text without substitutions, because Akka.NET has its own HOCON parser.
+    /// </summary>
     private static Config ForActorSystem(HoconObject given) =>
         given.GetKey("akka") is { } akka ? ConfigurationFactory.ParseString($"akka {{\n{akka}\n}}") : ConfigurationFactory.Empty;
 

@@ -3,7 +3,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>Writes the merged configuration as HOCON that can be loaded again. Secrets are masked, and each non-default value has a comment with its source.</summary>
+/// <summary>
+/// Writes the merged configuration as HOCON that can be loaded again. Secrets are masked, and each non-default value has a comment with its source.
+/// </summary>
 internal static class EffectiveConfiguration
 {
     /// <summary>Writes the section <c>akkakv</c>.</summary>
@@ -28,7 +30,8 @@ internal static class EffectiveConfiguration
                 output.WriteLine($"{Indent(depth)}{HoconText.Name(parts[depth])} {{");
                 open.Add(parts[depth]);
             }
-            output.WriteLine($"{Indent(open.Count)}{HoconText.Name(parts[^1])} = {Show(path, entry, masksSecrets)}{(source.Where is null ? "" : $"  # {source.Where}")}");
+            output.WriteLine(
+                $"{Indent(open.Count)}{HoconText.Name(parts[^1])} = {Show(path, entry, masksSecrets)}{(source.Where is null ? "" : $"  # {source.Where}")}");
         }
         Close(open, 0, output);
     }

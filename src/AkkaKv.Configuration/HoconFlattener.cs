@@ -6,7 +6,9 @@ namespace AkkaKv.Configuration;
 /// <summary>Turns a HOCON tree into flat settings: the full path of every value that is not an object.</summary>
 internal static class HoconFlattener
 {
-    /// <summary>The settings below the top-level key <paramref name="root"/>, in the order of the text. A value that is <c>null</c> is left out: not set.</summary>
+    /// <summary>
+    /// The settings below the top-level key <paramref name="root"/>, in the order of the text. A value that is <c>null</c> is left out: not set.
+    /// </summary>
     public static IEnumerable<(string Path, SettingEntry Entry)> Flatten(HoconObject document, string root) =>
         document.GetKey(root) is { } value ? Flatten(value, root) : [];
 

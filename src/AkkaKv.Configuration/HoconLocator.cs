@@ -2,7 +2,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>Finds the line of each setting in a HOCON text, which the parser's result does not keep. The text must be valid HOCON: only keys and nesting are tracked, and values are skipped.</summary>
+/// <summary>
+/// Finds the line of each setting in a HOCON text, which the parser's result does not keep. The text must be valid HOCON: only keys and nesting are tracked,
+/// and values are skipped.
+/// </summary>
 internal sealed class HoconLocator
 {
     private readonly string _text;

@@ -17,7 +17,10 @@ internal interface INodeProcessEnvironment
     /// <summary>Creates the provider of actor systems for one run of the node.</summary>
     IActorSystems CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers);
 
-    /// <summary>Opens the HTTP port for one run of the node. This happens before the node starts, so that liveness probes succeed during a long load. Returns null if there is none.</summary>
+    /// <summary>
+    /// Opens the HTTP port for one run of the node. This happens before the node starts, so that liveness probes succeed during a long load. Returns null if
+    /// there is none.
+    /// </summary>
     /// <exception cref="NodeStartException">The port cannot be opened.</exception>
     IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node);
 

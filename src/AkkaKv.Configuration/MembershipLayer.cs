@@ -5,7 +5,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>Derives the settings of a node whose cluster was created by hand, as with redis-cli (<c>akkakv.cluster.config-file</c>). A redis.conf names no sentinels or seeds, so they follow from the list of nodes.</summary>
+/// <summary>
+/// Derives the settings of a node whose cluster was created by hand, as with redis-cli (<c>akkakv.cluster.config-file</c>). A redis.conf names no sentinels or
+/// seeds, so they follow from the list of nodes.
+/// </summary>
 internal static class MembershipLayer
 {
     private const string FileAt = "akkakv.cluster.config-file";
@@ -91,7 +94,9 @@ internal static class MembershipLayer
     private static (string Text, string File) PasswordOf(SettingsLayer effective) =>
         SecretOf(effective, "akkakv.replication.master-password") is not ("", "") and var password ? password : SecretOf(effective, "akkakv.gateway.password");
 
-    private static (string Text, string File) SecretOf(SettingsLayer layer, string path) => (TextOf(layer, path) ?? "", TextOf(layer, SecretSettings.FileSettingOf(path)) ?? "");
+    private static (string Text, string File) SecretOf(SettingsLayer layer, string path) =>
+        (TextOf(layer, path) ?? "", TextOf(layer, SecretSettings.FileSettingOf(path)) ?? "");
 
-    private static string? TextOf(SettingsLayer layer, string path) => layer.Settings.TryGetValue(path, out (SettingEntry Entry, SettingSource Source) setting) ? setting.Entry.Text : null;
+    private static string? TextOf(SettingsLayer layer, string path) =>
+        layer.Settings.TryGetValue(path, out (SettingEntry Entry, SettingSource Source) setting) ? setting.Entry.Text : null;
 }

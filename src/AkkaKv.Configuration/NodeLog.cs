@@ -30,7 +30,8 @@ internal static partial class NodeLog
     public static partial void DataNotLoaded(ILogger log, string names, string dataDir, string directory);
 
     /// <summary>The node has no data, but other nodes' directories in the same data directory do.</summary>
-    [LoggerMessage(9, LogLevel.Warning, "There are no data in {Directory}. {DataDir} has data of other nodes: {Others}. To load one of them, set akkakv.name to the name of its directory")]
+    [LoggerMessage(9, LogLevel.Warning,
+        "There are no data in {Directory}. {DataDir} has data of other nodes: {Others}. To load one of them, set akkakv.name to the name of its directory")]
     public static partial void DataOfOthers(ILogger log, string directory, string dataDir, string others);
 
     /// <summary>An append-only file exists, but is disabled in the settings.</summary>
@@ -50,7 +51,8 @@ internal static partial class NodeLog
     public static partial void RewriteNotDropped(ILogger log, string file, string reason);
 
     /// <summary>Several servers were started from one directory.</summary>
-    [LoggerMessage(12, LogLevel.Warning, "Another server has its files in {Directory}, too. They overwrite each other's {FileName}: give each its own dir or dbfilename")]
+    [LoggerMessage(
+        12, LogLevel.Warning, "Another server has its files in {Directory}, too. They overwrite each other's {FileName}: give each its own dir or dbfilename")]
     public static partial void DirectoryShared(ILogger log, string directory, string fileName);
 
     /// <summary>A data node has a new shard assignment.</summary>

@@ -5,7 +5,9 @@ namespace AkkaKv.Configuration;
 /// <summary>Parses values from a variable or the command line. They are taken literally, without HOCON's quotes or escapes.</summary>
 internal static class PlainSettingText
 {
-    /// <summary>If the setting's default is a list, splits the text at commas; an empty text is the empty list. Brackets and quotes, as in a file, are accepted too.</summary>
+    /// <summary>
+    /// If the setting's default is a list, splits the text at commas; an empty text is the empty list. Brackets and quotes, as in a file, are accepted too.
+    /// </summary>
     public static SettingEntry Entry(string text, SettingEntry? defaultValue)
     {
         if (defaultValue?.Items is null)

@@ -20,7 +20,8 @@ internal static partial class SecretWarnings
 
         foreach (var (path, (entry, source)) in loaded.Effective.Settings)
         {
-            if (SecretSettings.Is(path) && source.Where is not null && !entry.IsRewritten && Describe(path.EndsWith(".rules", StringComparison.Ordinal) ? entry.Text.Trim() : entry.Text) is { } doubt)
+            if (SecretSettings.Is(path) && source.Where is not null && !entry.IsRewritten
+                && Describe(path.EndsWith(".rules", StringComparison.Ordinal) ? entry.Text.Trim() : entry.Text) is { } doubt)
             {
                 yield return $"{source.Where}: {path}: {doubt}";
             }
@@ -42,7 +43,8 @@ internal static partial class SecretWarnings
         ['\'', .., '\''] or ['"', .., '"'] or ['“' or '„' or '‘', .., '”' or '“' or '’'] =>
             "has quotes around it, which are part of the secret. HOCON removes only straight double quotes; variables and secret files need none",
         _ when Variable().IsMatch(secret) => "names a variable, which is not replaced here. In a HOCON file, write ${NAME} outside of quotes",
-        _ when secret.AsSpan().Trim().Length < secret.Length => "begins or ends with white space, which is part of the secret. Remove it unless clients send it too",
+        _ when secret.AsSpan().Trim().Length < secret.Length =>
+            "begins or ends with white space, which is part of the secret. Remove it unless clients send it too",
         _ when secret.Contains('\n') => "has several lines, which are all part of the secret. Put it on one line",
         _ => null,
     };

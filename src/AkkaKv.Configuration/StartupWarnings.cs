@@ -11,7 +11,8 @@ internal static class StartupWarnings
     public static IReadOnlyList<string> ListWarnings(LoadedConfiguration loaded)
     {
         NodeSettings settings = loaded.Settings!;
-        return [.. SecretWarnings.Of(loaded), .. PasswordWarnings.Of(settings), .. settings.Has(RoleSet.Data) ? ReplicationSettings.ListWarnings(settings.Values) : []];
+        return [.. SecretWarnings.Of(loaded), .. PasswordWarnings.Of(settings),
+            .. settings.Has(RoleSet.Data) ? ReplicationSettings.ListWarnings(settings.Values) : []];
     }
 
     /// <summary>Logs the warnings.</summary>

@@ -4,7 +4,10 @@ namespace AkkaKv.Hocon;
 /// Reads HOCON: JSON with comments, optional quotes, commas and outer braces, dotted keys, merging objects, concatenation,
 /// substitutions, <c>+=</c> and includes. Rules from the HOCON specification (lightbend/config, HOCON.md).
 /// </summary>
-/// <remarks>Akka.NET's own parser reports no line numbers, drops blanks at the ends of strings, and crashes the process on a value that refers to itself (<c>path = ${path}":/more"</c>).</remarks>
+/// <remarks>
+/// Akka.NET's own parser reports no line numbers, drops blanks at the ends of strings, and crashes the process on a value that refers to itself (<c>path =
+/// ${path}":/more"</c>).
+/// </remarks>
 public sealed class HoconParser
 {
     /// <summary>The maximum nesting depth of objects and arrays.</summary>
@@ -352,7 +355,8 @@ public sealed class HoconParser
         var ahead = _in.Position;
         _in.Advance("include".Length);
         var blanks = _in.TakeBlanks();
-        var found = _in.Current == '"' || (blanks.Length > 0 && (_in.Matches("file(") || _in.Matches("required(") || _in.Matches("classpath(") || _in.Matches("url(")));
+        var found = _in.Current == '"'
+            || (blanks.Length > 0 && (_in.Matches("file(") || _in.Matches("required(") || _in.Matches("classpath(") || _in.Matches("url(")));
         _in.Advance(ahead - _in.Position);
         return found;
     }
@@ -406,6 +410,7 @@ public sealed class HoconParser
             substitution.IncludedAt = [.. path ?? [], .. substitution.IncludedAt];
             _substitutions.Add(substitution);
         }
-        owner.Merge(included.Value.GetObject() ?? throw new HoconException($"include \"{name}\": an object can be included, found {included.Value.Describe()}."));
+        owner.Merge(
+            included.Value.GetObject() ?? throw new HoconException($"include \"{name}\": an object can be included, found {included.Value.Describe()}."));
     }
 }

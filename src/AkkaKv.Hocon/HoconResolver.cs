@@ -107,7 +107,9 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         _unfinished.Remove(substitution);
     }
 
-    /// <summary>Whether a value refers, directly or indirectly, to a matching substitution. The fields of objects do not count: they may refer to each other.</summary>
+    /// <summary>
+    /// Whether a value refers, directly or indirectly, to a matching substitution. The fields of objects do not count: they may refer to each other.
+    /// </summary>
     private static bool LeadsTo(HoconValue value, Predicate<HoconSubstitution> isIt)
     {
         var seen = new HashSet<HoconValue>();

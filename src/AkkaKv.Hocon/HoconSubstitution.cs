@@ -1,6 +1,9 @@
 namespace AkkaKv.Hocon;
 
-/// <summary><c>${path}</c> or <c>${?path}</c>. It resolves to the value at that path in the finished document, or to the environment variable of that name. An optional one that finds neither is dropped.</summary>
+/// <summary>
+/// <c>${path}</c> or <c>${?path}</c>. It resolves to the value at that path in the finished document, or to the environment variable of that name. An optional
+/// one that finds neither is dropped.
+/// </summary>
 public class HoconSubstitution : IHoconElement, IMightBeAHoconObject
 {
     /// <summary>Creates a substitution without a path.</summary>

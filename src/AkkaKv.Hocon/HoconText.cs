@@ -26,7 +26,8 @@ public static class HoconText
     }
 
     /// <summary>The name of a setting or section: in quotes unless it is a plain word.</summary>
-    public static string Name(string text) => text.Length > 0 && text.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_') ? text : Quote(text);
+    public static string Name(string text) =>
+        text.Length > 0 && text.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_') ? text : Quote(text);
 
     /// <summary>Numbers, durations, sizes and words as they are; everything else in double quotes.</summary>
     public static string Value(string text)

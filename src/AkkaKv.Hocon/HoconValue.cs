@@ -198,7 +198,8 @@ public class HoconValue : IMightBeAHoconObject
 
         if (IsArray())
         {
-            return "[" + string.Join(", ", GetArray().Select(v => v.IsObject() ? $"{{\n{v.ToString(indent + 1)}\n{new string(' ', indent * 2)}}}" : v.ToString(indent))) + "]";
+            return "[" + string.Join(", ",
+                GetArray().Select(v => v.IsObject() ? $"{{\n{v.ToString(indent + 1)}\n{new string(' ', indent * 2)}}}" : v.ToString(indent))) + "]";
         }
 
         return GetEffectiveElements().Any() ? (GetString() is { } text ? HoconText.Value(text) : "null") : "\"\"";
@@ -232,7 +233,10 @@ public class HoconValue : IMightBeAHoconObject
     internal bool OnlyFoundNothing =>
         HasSubstitution && Values.TrueForAll(v => v is HoconSubstitution { ResolvedValue: null } or HoconLiteral { IsSeparator: true });
 
-    /// <summary>The effective elements: without substitutions that found nothing, and without white space next to arrays and objects. If there are only optional substitutions that found nothing, those of the field's previous value.</summary>
+    /// <summary>
+    /// The effective elements: without substitutions that found nothing, and without white space next to arrays and objects. If there are only optional
+    /// substitutions that found nothing, those of the field's previous value.
+    /// </summary>
     internal IEnumerable<IHoconElement> GetEffectiveElements()
     {
         if (OnlyFoundNothing)

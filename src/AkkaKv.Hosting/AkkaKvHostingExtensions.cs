@@ -10,14 +10,18 @@ namespace AkkaKv.Hosting;
 /// <summary>A node as a part of an application on the Generic Host.</summary>
 public static class AkkaKvHostingExtensions
 {
-    /// <summary>Runs a node with the application: it serves clients before the application's other services start, and stops after them. Inject <see cref="AkkaKvServer"/> to get its address. An application has one such node; calling this again changes its options.</summary>
+    /// <summary>
+    /// Runs a node with the application: it serves clients before the application's other services start, and stops after them. Inject
+    /// <see cref="AkkaKvServer"/> to get its address. An application has one such node; calling this again changes its options.
+    /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="configure">Sets the options.</param>
     public static IServiceCollection AddAkkaKv(this IServiceCollection services, Action<AkkaKvOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(services);
         services.AddOptions<AkkaKvOptions>().Configure(options => configure?.Invoke(options));
-        services.TryAddSingleton(provider => new AkkaKvServer(provider.GetRequiredService<IOptions<AkkaKvOptions>>().Value, provider.GetService<ILoggerFactory>()));
+        services.TryAddSingleton(
+            provider => new AkkaKvServer(provider.GetRequiredService<IOptions<AkkaKvOptions>>().Value, provider.GetService<ILoggerFactory>()));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, AkkaKvHostedService>());
         return services;
     }
@@ -31,6 +35,7 @@ public static class AkkaKvHostingExtensions
         this IHealthChecksBuilder builder, string name = "akkakv", HealthStatus? failureStatus = null, IEnumerable<string>? tags = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.Add(new HealthCheckRegistration(name, provider => new AkkaKvHealthCheck(provider.GetRequiredService<AkkaKvServer>()), failureStatus, tags));
+        return builder.Add(
+            new HealthCheckRegistration(name, provider => new AkkaKvHealthCheck(provider.GetRequiredService<AkkaKvServer>()), failureStatus, tags));
     }
 }

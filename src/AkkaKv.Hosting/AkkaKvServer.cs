@@ -13,15 +13,20 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
     private readonly NodeLoggers _loggers;
     private EmbeddedNode? _node;
 
-    internal AkkaKvServer(AkkaKvOptions options, ILoggerFactory? loggers) => (_options, _loggers) = (options, new NodeLoggers(loggers ?? NullLoggerFactory.Instance));
+    internal AkkaKvServer(AkkaKvOptions options, ILoggerFactory? loggers) =>
+        (_options, _loggers) = (options, new NodeLoggers(loggers ?? NullLoggerFactory.Instance));
 
     /// <summary>The address and actual port that local clients connect to.</summary>
     /// <exception cref="InvalidOperationException">The node has not started yet.</exception>
     public IPEndPoint EndPoint => Node.EndPoint;
 
-    /// <summary>The connection string for StackExchange.Redis: the address, and the password if there is one. Options may be appended: <c>server.ConnectionString + ",allowAdmin=true"</c>. This format cannot represent a comma in a password.</summary>
+    /// <summary>
+    /// The connection string for StackExchange.Redis: the address, and the password if there is one. Options may be appended: <c>server.ConnectionString +
+    /// ",allowAdmin=true"</c>. This format cannot represent a comma in a password.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The node has not started yet.</exception>
-    public string ConnectionString => Node.Settings.Get(Setting.RequirePass) is { Length: > 0 } password ? $"{EndPoint},password={password}" : EndPoint.ToString();
+    public string ConnectionString =>
+        Node.Settings.Get(Setting.RequirePass) is { Length: > 0 } password ? $"{EndPoint},password={password}" : EndPoint.ToString();
 
     /// <summary>Whether the node was started and has stopped since.</summary>
     internal bool HasStopped => Node.HasStopped;
@@ -33,14 +38,18 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
     /// <param name="loggerFactory">Where its log goes, in categories that begin with <c>AkkaKv</c>; null: nowhere.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
     /// <exception cref="AkkaKvException">It cannot run with these options.</exception>
-    public static async Task<AkkaKvServer> StartAsync(AkkaKvOptions? options = null, ILoggerFactory? loggerFactory = null, CancellationToken cancellationToken = default)
+    public static async Task<AkkaKvServer> StartAsync(
+        AkkaKvOptions? options = null, ILoggerFactory? loggerFactory = null, CancellationToken cancellationToken = default)
     {
         var server = new AkkaKvServer(options ?? new AkkaKvOptions(), loggerFactory);
         await server.StartAsync(cancellationToken).ConfigureAwait(false);
         return server;
     }
 
-    /// <summary>Stops the node, after saving its data if it has a data directory; completes when its port and files are released. The socket threads, one for every two processors, remain idle: all nodes of the process share them.</summary>
+    /// <summary>
+    /// Stops the node, after saving its data if it has a data directory; completes when its port and files are released. The socket threads, one for every two
+    /// processors, remain idle: all nodes of the process share them.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Volatile.Read(ref _node) is { } node)
@@ -60,5 +69,6 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
     internal Task<NodeReport> InspectAsync() => Node.InspectAsync();
 
     /// <summary>Why the node cannot serve clients now, or null.</summary>
-    internal async Task<string?> FindProblemAsync() => Volatile.Read(ref _node) is { } node ? await node.FindProblemAsync().ConfigureAwait(false) : "has not started";
+    internal async Task<string?> FindProblemAsync() =>
+        Volatile.Read(ref _node) is { } node ? await node.FindProblemAsync().ConfigureAwait(false) : "has not started";
 }

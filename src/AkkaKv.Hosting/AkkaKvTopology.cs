@@ -4,7 +4,10 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>A master, its replicas, a sentinel and a router inside this process, for testing how an application handles a failover. All are in memory, on free loopback ports.</summary>
+/// <summary>
+/// A master, its replicas, a sentinel and a router inside this process, for testing how an application handles a failover. All are in memory, on free loopback
+/// ports.
+/// </summary>
 /// <remarks>There is only one sentinel. Several would need cluster membership, which treats a process paused at a breakpoint as dead.</remarks>
 public sealed class AkkaKvTopology : IAsyncDisposable
 {
@@ -16,7 +19,8 @@ public sealed class AkkaKvTopology : IAsyncDisposable
     private readonly AkkaKvServer _sentinel;
     private readonly AkkaKvServer _router;
 
-    private AkkaKvTopology(IReadOnlyList<AkkaKvServer> dataNodes, AkkaKvServer sentinel, AkkaKvServer router) => (DataNodes, _sentinel, _router) = (dataNodes, sentinel, router);
+    private AkkaKvTopology(IReadOnlyList<AkkaKvServer> dataNodes, AkkaKvServer sentinel, AkkaKvServer router) =>
+        (DataNodes, _sentinel, _router) = (dataNodes, sentinel, router);
 
     /// <summary>The router's connection string. Its clients keep their connections when the master changes; their requests wait for the next one.</summary>
     public string ConnectionString => _router.ConnectionString;
@@ -74,7 +78,8 @@ public sealed class AkkaKvTopology : IAsyncDisposable
                 ($"sentinel.masters.{MasterName}.port", master.EndPoint.Port.ToString(CultureInfo.InvariantCulture)),
                 ($"sentinel.masters.{MasterName}.quorum", "1")).ConfigureAwait(false);
             AkkaKvServer router = await Start(
-                "router", ("roles", "gateway"), ("router.port", "0"), ("router.master-name", MasterName), ("router.sentinels", sentinel.EndPoint.ToString())).ConfigureAwait(false);
+                "router", ("roles", "gateway"), ("router.port", "0"), ("router.master-name", MasterName),
+                ("router.sentinels", sentinel.EndPoint.ToString())).ConfigureAwait(false);
             await WaitAsync(
                 sentinel,
                 report => report.Sentinel?.Masters[0].Instances.Count(instance => !instance.IsMaster && instance.IsInStep) == replicas,
@@ -94,7 +99,10 @@ public sealed class AkkaKvTopology : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops the current master without notifying the other nodes, as if its process had died. Completes when the router forwards to the promoted replica, if one is left. Requests sent meanwhile wait, but a write in flight gets the error <c>UNKNOWNOUTCOME</c>: it may or may not have been executed.</summary>
+    /// <summary>
+    /// Stops the current master without notifying the other nodes, as if its process had died. Completes when the router forwards to the promoted replica, if
+    /// one is left. Requests sent meanwhile wait, but a write in flight gets the error <c>UNKNOWNOUTCOME</c>: it may or may not have been executed.
+    /// </summary>
     /// <exception cref="TimeoutException">No replica was promoted within 30 seconds.</exception>
     public async Task StopMasterAsync()
     {

@@ -4,7 +4,10 @@ using AkkaKv.Node.LifeCycle;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>Chooses a port before a node starts, because a node reports its configured port to sentinels and in INFO. If another process takes the port first, another one is tried.</summary>
+/// <summary>
+/// Chooses a port before a node starts, because a node reports its configured port to sentinels and in INFO. If another process takes the port first, another
+/// one is tried.
+/// </summary>
 internal static class FreePort
 {
     private const int Attempts = 10;

@@ -8,13 +8,17 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>A node's configuration and its directory. That is either the configured one, locked against other nodes, or a temporary one, which is created only if a client saves and is deleted when the node stops.</summary>
+/// <summary>
+/// A node's configuration and its directory. That is either the configured one, locked against other nodes, or a temporary one, which is created only if a
+/// client saves and is deleted when the node stops.
+/// </summary>
 internal sealed class NodeFiles : IDisposable
 {
     private readonly StateDirectory? _held;
     private readonly string? _temporary;
 
-    private NodeFiles(LoadedConfiguration configuration, StateDirectory? held, string? temporary) => (Configuration, _held, _temporary) = (configuration, held, temporary);
+    private NodeFiles(LoadedConfiguration configuration, StateDirectory? held, string? temporary) =>
+        (Configuration, _held, _temporary) = (configuration, held, temporary);
 
     /// <summary>The validated configuration.</summary>
     public LoadedConfiguration Configuration { get; }
@@ -29,7 +33,8 @@ internal sealed class NodeFiles : IDisposable
     {
         if (options is { AppendOnly: true, DataDirectory: null })
         {
-            throw new AkkaKvException($"{nameof(AkkaKvOptions)}.{nameof(AkkaKvOptions.AppendOnly)}: expected a {nameof(AkkaKvOptions.DataDirectory)} to write to");
+            throw new AkkaKvException(
+                $"{nameof(AkkaKvOptions)}.{nameof(AkkaKvOptions.AppendOnly)}: expected a {nameof(AkkaKvOptions.DataDirectory)} to write to");
         }
 
         string? temporary = options.DataDirectory is null ? Path.Combine(Path.GetTempPath(), $"akkakv-{Guid.NewGuid():N}") : null;
@@ -43,7 +48,8 @@ internal sealed class NodeFiles : IDisposable
 
             if (settings.Http.Port != 0)
             {
-                throw new AkkaKvException("akkakv.http.port: expected 0: only the akkakv executable has an HTTP port. Use the health check and the meter instead");
+                throw new AkkaKvException(
+                    "akkakv.http.port: expected 0: only the akkakv executable has an HTTP port. Use the health check and the meter instead");
             }
 
             if (settings.Cluster.ConfigFile.Length > 0)

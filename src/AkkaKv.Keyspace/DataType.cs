@@ -1,6 +1,8 @@
 namespace AkkaKv.Keyspace;
 
-/// <summary>The type of a key's value, as TYPE names it. Up to 16 types fit an entry's header. Each has a row in <see cref="Values.Types.ValueTypes"/>.</summary>
+/// <summary>
+/// The type of a key's value, as TYPE names it. Up to 16 types fit an entry's header. Each has a row in <see cref="Values.Types.ValueTypes"/>.
+/// </summary>
 public enum DataType : byte
 {
     /// <summary>Bytes, at most 512 MB.</summary>

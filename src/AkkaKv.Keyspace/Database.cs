@@ -6,8 +6,14 @@ using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>One database: keys, values, expiries and iteration over them. It never reads a clock: an expired key stays until the caller removes it. Finding, overwriting and removing keys allocates nothing on the managed heap.</summary>
-/// <remarks>Every method that changes the database invalidates the entries and spans returned earlier. Spans of its own entries may be passed to it as arguments. <see cref="KeyTransfers"/> renames, moves and copies keys.</remarks>
+/// <summary>
+/// One database: keys, values, expiries and iteration over them. It never reads a clock: an expired key stays until the caller removes it. Finding, overwriting
+/// and removing keys allocates nothing on the managed heap.
+/// </summary>
+/// <remarks>
+/// Every method that changes the database invalidates the entries and spans returned earlier. Spans of its own entries may be passed to it as arguments.
+/// <see cref="KeyTransfers"/> renames, moves and copies keys.
+/// </remarks>
 public sealed class Database
 {
     /// <summary>The expiry time of a key that has none.</summary>
@@ -118,7 +124,8 @@ public sealed class Database
         }
 
         var offered = value.Length >= LargeValue.LengthMin && Heap.Context.Offered is { } large && large.Holds(value) ? large : null;
-        if (offered is null && slot.Exists && old.Type == DataType.String && ValueLocation.IsWorthKeeping(old, value.Length) && (old.HasExpirySpace || !expires) && !old.IsShared)
+        if (offered is null && slot.Exists && old.Type == DataType.String && ValueLocation.IsWorthKeeping(old, value.Length) && (old.HasExpirySpace || !expires)
+            && !old.IsShared)
         {
             value.CopyTo(old.ValueRoom(value.Length));
             old.SetValueLength(value.Length);
@@ -155,7 +162,10 @@ public sealed class Database
         return new Entry(slot);
     }
 
-    /// <summary>Like <see cref="SetString"/>, without a second lookup, for a key that was just found and keeps its expiry. Returns false and changes nothing unless the key holds an inline string and the new value suits its block. Entries stay valid.</summary>
+    /// <summary>
+    /// Like <see cref="SetString"/>, without a second lookup, for a key that was just found and keeps its expiry. Returns false and changes nothing unless the
+    /// key holds an inline string and the new value suits its block. Entries stay valid.
+    /// </summary>
     public bool TryOverwriteString(Entry entry, ReadOnlySpan<byte> value)
     {
         var block = entry.Block;
@@ -171,7 +181,10 @@ public sealed class Database
         return true;
     }
 
-    /// <summary>Shares the bytes of a large string value so that they stay readable after the key changes; null if the value is too small. The caller disposes the result.</summary>
+    /// <summary>
+    /// Shares the bytes of a large string value so that they stay readable after the key changes; null if the value is too small. The caller disposes the
+    /// result.
+    /// </summary>
     public unsafe SharedValue? Share(Entry entry)
     {
         var block = entry.Block;
@@ -180,7 +193,10 @@ public sealed class Database
             : null;
     }
 
-    /// <summary>Resizes a key's string value to <paramref name="length"/> bytes, creating the key if needed, and returns the value for writing. Existing bytes and the expiry are kept; added bytes are zero. The form becomes <see cref="StringForm.Raw"/>.</summary>
+    /// <summary>
+    /// Resizes a key's string value to <paramref name="length"/> bytes, creating the key if needed, and returns the value for writing. Existing bytes and the
+    /// expiry are kept; added bytes are zero. The form becomes <see cref="StringForm.Raw"/>.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The value is not a string.</exception>
     /// <exception cref="ArgumentOutOfRangeException">Key or value is longer than <see cref="MaxLength"/>.</exception>
     public Span<byte> ResizeString(ReadOnlySpan<byte> key, int length)
@@ -318,7 +334,10 @@ public sealed class Database
         return ExpiringCount == 0 ? default : new Entry(Contents.Expiry.ElementAt(number));
     }
 
-    /// <summary>Visits a few entries and returns the next cursor. A scan starts at 0 and ends when 0 is returned. Every key that exists throughout is visited at least once, even if other keys are added or removed or the table is resized between calls.</summary>
+    /// <summary>
+    /// Visits a few entries and returns the next cursor. A scan starts at 0 and ends when 0 is returned. Every key that exists throughout is visited at least
+    /// once, even if other keys are added or removed or the table is resized between calls.
+    /// </summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, EntryVisitor<TState> visit)
         where TState : allows ref struct =>
         TableIteration.Scan(Table, cursor, ref state, visit);
@@ -350,13 +369,18 @@ public sealed class Database
         return found;
     }
 
-    /// <summary>Moves a key to the end of the expiry order, so that <see cref="ExpireSome"/> skips it until its expiry changes or <see cref="ResumeExpiry"/> reaches it. The key keeps its expiry, and entries stay valid.</summary>
+    /// <summary>
+    /// Moves a key to the end of the expiry order, so that <see cref="ExpireSome"/> skips it until its expiry changes or <see cref="ResumeExpiry"/> reaches it.
+    /// The key keeps its expiry, and entries stay valid.
+    /// </summary>
     public void DeferExpiry(Entry entry) => Contents.Expiry.Defer(entry.Block);
 
     /// <summary>As <see cref="DeferExpiry"/>, for a hash in the order of <see cref="NextExpiringHash"/>.</summary>
     public void DeferFieldExpiry(ReadOnlySpan<byte> key) => Contents.ExpiringHashes.Defer(key);
 
-    /// <summary>Puts some deferred keys back in their order, looking at no more than <paramref name="positions"/> keys. Returns false if none was left.</summary>
+    /// <summary>
+    /// Puts some deferred keys back in their order, looking at no more than <paramref name="positions"/> keys. Returns false if none was left.
+    /// </summary>
     public bool ResumeExpiry(int positions)
     {
         if (!Contents.ExpiringHashes.TryGetDeferred(out var key))
@@ -382,8 +406,12 @@ public sealed class Database
         return Table.IsResizing;
     }
 
-    /// <summary>Incrementally moves keys out of sparse pages, so that the pages can be returned to the system. Returns whether a pass over all keys is complete.</summary>
-    /// <param name="budget">Roughly how many keys, fields and members to examine; reduced by the work done. 1,000 take up to a few hundred microseconds.</param>
+    /// <summary>
+    /// Incrementally moves keys out of sparse pages, so that the pages can be returned to the system. Returns whether a pass over all keys is complete.
+    /// </summary>
+    /// <param name="budget">
+    /// Roughly how many keys, fields and members to examine; reduced by the work done. 1,000 take up to a few hundred microseconds.
+    /// </param>
     public bool Compact(ref int budget) => _compaction.Continue(ref budget);
 
     /// <summary>Sizes the table of an empty database for the expected number of keys. Does nothing if the database has keys.</summary>

@@ -9,7 +9,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>All data of a database as one unit, so that it can be swapped, handed over and freed without visiting its keys. It is freed when its owner and all its snapshots have disposed it.</summary>
+/// <summary>
+/// All data of a database as one unit, so that it can be swapped, handed over and freed without visiting its keys. It is freed when its owner and all its
+/// snapshots have disposed it.
+/// </summary>
 internal sealed unsafe class DatabaseContents : IDisposable
 {
     private readonly TableRoot* _root;

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>Like <see cref="KeyPrefetch"/>, for the elements of one large hash, set or sorted set: prefetches the elements of the next commands together. Add the elements, then load. It never affects results.</summary>
+/// <summary>
+/// Like <see cref="KeyPrefetch"/>, for the elements of one large hash, set or sorted set: prefetches the elements of the next commands together. Add the
+/// elements, then load. It never affects results.
+/// </summary>
 public sealed unsafe class ElementPrefetch
 {
     /// <summary>How many elements are worth loading together.</summary>
@@ -28,7 +31,9 @@ public sealed unsafe class ElementPrefetch
         return table != null && table->Count >= ElementsWorthLoading;
     }
 
-    /// <summary>Prefetches the bucket of an element, which need not exist. Returns false and does nothing if <see cref="ElementsMax"/> were already added.</summary>
+    /// <summary>
+    /// Prefetches the bucket of an element, which need not exist. Returns false and does nothing if <see cref="ElementsMax"/> were already added.
+    /// </summary>
     public bool TryAdd(Database database, Entry entry, ReadOnlySpan<byte> element)
     {
         if (_count == _hashes.Length)

@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>A view of a key and its value, without copying or allocation. Valid until the next change to its database: a method that changes the database may be given spans of an entry, but afterwards the entry and its spans must not be used. <c>default</c> is an absent key, on which only <see cref="Exists"/> may be read.</summary>
+/// <summary>
+/// A view of a key and its value, without copying or allocation. Valid until the next change to its database: a method that changes the database may be given
+/// spans of an entry, but afterwards the entry and its spans must not be used. <c>default</c> is an absent key, on which only <see cref="Exists"/> may be read.
+/// </summary>
 public readonly unsafe struct Entry
 {
     private readonly EntryBlock _block;
@@ -55,7 +58,10 @@ public readonly unsafe struct Entry
         }
     }
 
-    /// <summary>24 bits interpreted by the database's owner: seconds of the last access (LRU), or minutes and a logarithmic counter (LFU). A new key has <see cref="Store.NewEntryClock"/>; the setter drops higher bits.</summary>
+    /// <summary>
+    /// 24 bits interpreted by the database's owner: seconds of the last access (LRU), or minutes and a logarithmic counter (LFU). A new key has
+    /// <see cref="Store.NewEntryClock"/>; the setter drops higher bits.
+    /// </summary>
     public uint AccessClock
     {
         get => _block.AccessClock;

@@ -194,7 +194,10 @@ internal readonly unsafe struct EntryBlock
         ? LargeBlock.Of(WideValueAddress)->Capacity
         : _block + NativeHeap.CapacityOf(_block, _block[2]) - WideKeyEnd;
 
-    /// <summary>Allocates an entry with the key, room for <paramref name="valueCapacity"/> bytes of value, and undefined content of length <paramref name="valueLength"/>. If that exceeds a slab block, a value larger than a pointer is stored in a separate large block.</summary>
+    /// <summary>
+    /// Allocates an entry with the key, room for <paramref name="valueCapacity"/> bytes of value, and undefined content of length
+    /// <paramref name="valueLength"/>. If that exceeds a slab block, a value larger than a pointer is stored in a separate large block.
+    /// </summary>
     public static EntryBlock Create(
         NativeHeap heap, ReadOnlySpan<byte> key, int valueLength, long valueCapacity, bool expirySpace)
     {
@@ -221,7 +224,10 @@ internal readonly unsafe struct EntryBlock
         return entry;
     }
 
-    /// <summary>Allocates an entry in <paramref name="heap"/> with this one's type, form, access clock and value, but another key or room for an expiry. An inline value is copied and an out-of-line value is handed over, so free this block with <see cref="FreeHead"/> afterwards.</summary>
+    /// <summary>
+    /// Allocates an entry in <paramref name="heap"/> with this one's type, form, access clock and value, but another key or room for an expiry. An inline value
+    /// is copied and an out-of-line value is handed over, so free this block with <see cref="FreeHead"/> afterwards.
+    /// </summary>
     /// <param name="owner">The heap that this entry is in.</param>
     /// <param name="heap">The heap that the successor shall be in.</param>
     /// <param name="key">The successor's key.</param>

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>Moves or copies a key's value and expiry to another name or <see cref="Database"/>: RENAME, MOVE and COPY. Like any change, this invalidates entries and spans.</summary>
+/// <summary>
+/// Moves or copies a key's value and expiry to another name or <see cref="Database"/>: RENAME, MOVE and COPY. Like any change, this invalidates entries and
+/// spans.
+/// </summary>
 public static class KeyTransfers
 {
     /// <summary>
@@ -65,7 +68,9 @@ public static class KeyTransfers
         return true;
     }
 
-    /// <summary>Moves a key with its value and expiry to another database of the same store. False if the key is missing in the source or exists in the target.</summary>
+    /// <summary>
+    /// Moves a key with its value and expiry to another database of the same store. False if the key is missing in the source or exists in the target.
+    /// </summary>
     /// <exception cref="ArgumentException">The target is this database.</exception>
     public static bool MoveTo(this Database database, ReadOnlySpan<byte> key, Database target)
     {
@@ -114,7 +119,10 @@ public static class KeyTransfers
         return true;
     }
 
-    /// <summary>Copies a key's value and expiry to another key in any database of the store, overwriting it. False if the key <paramref name="from"/> is missing or is the target itself.</summary>
+    /// <summary>
+    /// Copies a key's value and expiry to another key in any database of the store, overwriting it. False if the key <paramref name="from"/> is missing or is
+    /// the target itself.
+    /// </summary>
     public static bool CopyTo(this Database database, ReadOnlySpan<byte> from, Database target, ReadOnlySpan<byte> to)
     {
         Database.CheckLength(to.Length);

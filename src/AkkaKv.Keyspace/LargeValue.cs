@@ -6,8 +6,13 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>A receive buffer for a large value and its trailing CRLF, which then becomes the stored value without a copy; see <see cref="Store.Offered"/>. It is freed when its last reference is released, unless a store has taken it.</summary>
-/// <remarks>The owner holds the first reference. Any other thread must hold its own reference while it accesses the memory, because the owner may release at any moment.</remarks>
+/// <summary>
+/// A receive buffer for a large value and its trailing CRLF, which then becomes the stored value without a copy; see <see cref="Store.Offered"/>. It is freed
+/// when its last reference is released, unless a store has taken it.
+/// </summary>
+/// <remarks>
+/// The owner holds the first reference. Any other thread must hold its own reference while it accesses the memory, because the owner may release at any moment.
+/// </remarks>
 public sealed unsafe class LargeValue : MemoryManager<byte>
 {
     /// <summary>Shorter values are copied, which is cheaper than a buffer of their own.</summary>

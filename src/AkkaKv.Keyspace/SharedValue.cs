@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>A reference to the current bytes of a large string value, for reading later on another thread. The bytes stay valid until it is disposed, whatever happens to the key. A write to the value meanwhile works on a copy.</summary>
+/// <summary>
+/// A reference to the current bytes of a large string value, for reading later on another thread. The bytes stay valid until it is disposed, whatever happens
+/// to the key. A write to the value meanwhile works on a copy.
+/// </summary>
 public sealed unsafe class SharedValue : MemoryManager<byte>
 {
     private readonly MemorySource _source;

@@ -46,7 +46,11 @@ public sealed class Store : IDisposable
         }
     }
 
-    /// <summary>The secret seed for hashing keys and elements; a client that knows it can choose keys that collide. Cursors of SCAN, HSCAN, SSCAN and ZSCAN encode hashes, so they are valid in all stores with the same seed, whatever their table sizes. The seed travels with the data: into files, to replicas, and through <see cref="Adopt"/>.</summary>
+    /// <summary>
+    /// The secret seed for hashing keys and elements; a client that knows it can choose keys that collide. Cursors of SCAN, HSCAN, SSCAN and ZSCAN encode
+    /// hashes, so they are valid in all stores with the same seed, whatever their table sizes. The seed travels with the data: into files, to replicas, and
+    /// through <see cref="Adopt"/>.
+    /// </summary>
     public ulong HashSeed { get; private set; }
 
     /// <summary>How keys are grouped for counting; null for no grouping. Setting it on a non-empty store counts all keys synchronously.</summary>
@@ -161,7 +165,10 @@ public sealed class Store : IDisposable
     /// <exception cref="OutOfMemoryException">The system has no more memory.</exception>
     public LargeValue CreateLargeValue(int length) => new(length, _heaps.Source);
 
-    /// <summary>A received value in its own buffer. If exactly these bytes are stored as a string while it is offered, the store takes over the buffer instead of copying it.</summary>
+    /// <summary>
+    /// A received value in its own buffer. If exactly these bytes are stored as a string while it is offered, the store takes over the buffer instead of
+    /// copying it.
+    /// </summary>
     public LargeValue? Offered
     {
         get => _heaps.Offered;
@@ -206,7 +213,10 @@ public sealed class Store : IDisposable
         return sizes;
     }
 
-    /// <summary>Returns some cached free memory to the operating system. Call about ten times a second; the process size then follows usage within seconds. One call takes under a millisecond.</summary>
+    /// <summary>
+    /// Returns some cached free memory to the operating system. Call about ten times a second; the process size then follows usage within seconds. One call
+    /// takes under a millisecond.
+    /// </summary>
     public void ReleaseSomeIdleMemory()
     {
         const int pagesPerCall = 256;
@@ -242,7 +252,8 @@ public sealed class Store : IDisposable
     /// Begins a snapshot of all databases as they are now, at once, whatever their size; null if there are <see cref="StoreSnapshot.CountMax"/> already.
     /// </summary>
     /// <param name="inParts">
-    /// Whether hashes, sets and sorted sets of more than some hundred elements are visited element by element: then neither visiting nor changing one takes long.
+    /// Whether hashes, sets and sorted sets of more than some hundred elements are visited element by element: then neither visiting nor changing one takes
+    /// long.
     /// </param>
     public StoreSnapshot? TryBeginSnapshot(bool inParts = false)
     {
@@ -289,7 +300,9 @@ public sealed class Store : IDisposable
         (first.Contents, second.Contents) = (second.Contents, first.Contents);
     }
 
-    /// <summary>Takes over all databases of another store after a full resynchronisation, and frees the old contents. The other store is empty afterwards.</summary>
+    /// <summary>
+    /// Takes over all databases of another store after a full resynchronisation, and frees the old contents. The other store is empty afterwards.
+    /// </summary>
     /// <exception cref="ArgumentException">The other store has another number of databases, or snapshots that are not finished.</exception>
     public void Adopt(Store other) => AdoptDetached(other).Dispose();
 

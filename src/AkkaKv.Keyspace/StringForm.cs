@@ -1,6 +1,9 @@
 namespace AkkaKv.Keyspace;
 
-/// <summary>How a string value was created, which OBJECT ENCODING cannot derive from its bytes: Redis shows a value that was changed in place as "raw" whatever its length.</summary>
+/// <summary>
+/// How a string value was created, which OBJECT ENCODING cannot derive from its bytes: Redis shows a value that was changed in place as "raw" whatever its
+/// length.
+/// </summary>
 public enum StringForm : byte
 {
     /// <summary>Written as a whole: "int", "embstr" or "raw" by its content.</summary>

@@ -12,7 +12,9 @@ public static class Addresses
     /// <summary>Whether two names or addresses lead to the same host: they have an address in common.</summary>
     /// <param name="a">One of them.</param>
     /// <param name="b">The other one.</param>
-    /// <param name="patience">How long to retry a name that does not resolve, after which the result is false. Name servers fail briefly, especially while containers start.</param>
+    /// <param name="patience">
+    /// How long to retry a name that does not resolve, after which the result is false. Name servers fail briefly, especially while containers start.
+    /// </param>
     public static Task<bool> AreSameHost(string a, string b, TimeSpan patience) =>
         AreSameHost(a, b, patience, SystemResolver.AskAsync);
 

@@ -16,10 +16,14 @@ public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = nul
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>
-    /// Asks that the threads of accepted sockets serve this one too, which is faster, but blocks a thread while connecting. It has an effect only for an address, without TLS or other options.
+    /// Asks that the threads of accepted sockets serve this one too, which is faster, but blocks a thread while connecting. It has an effect only for an
+    /// address, without TLS or other options.
     /// </summary>
     public bool SharesAcceptedThreads { get; init; }
 
-    /// <summary>Like <see cref="SharesAcceptedThreads"/>, for a rare connection that justifies a dedicated thread while connecting. It also works with names and a <see cref="Source"/>.</summary>
+    /// <summary>
+    /// Like <see cref="SharesAcceptedThreads"/>, for a rare connection that justifies a dedicated thread while connecting. It also works with names and a
+    /// <see cref="Source"/>.
+    /// </summary>
     public bool IsLongLived { get; init; }
 }

@@ -20,8 +20,9 @@ public sealed class ConnectResult
     public ConnectedSocket? Socket { get; }
 
     /// <summary>
-    /// Why there is no connection: a <see cref="ConnectException"/> (refused, timed out, unknown name), an <see cref="System.Security.Authentication.AuthenticationException"/> or
-    /// <see cref="IOException"/> of the TLS handshake, or an <see cref="ArgumentException"/> for an impossible port.
+    /// Why there is no connection: a <see cref="ConnectException"/> (refused, timed out, unknown name), an
+    /// <see cref="System.Security.Authentication.AuthenticationException"/> or <see cref="IOException"/> of the TLS handshake, or an
+    /// <see cref="ArgumentException"/> for an impossible port.
     /// </summary>
     public Exception? Error { get; }
 }

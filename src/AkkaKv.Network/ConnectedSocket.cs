@@ -4,7 +4,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Network;
 
-/// <summary>One end of a connection, accepted or outgoing. A <see cref="TcpConnection"/> takes it over; otherwise it must be disposed. No member throws because the peer has gone.</summary>
+/// <summary>
+/// One end of a connection, accepted or outgoing. A <see cref="TcpConnection"/> takes it over; otherwise it must be disposed. No member throws because the peer
+/// has gone.
+/// </summary>
 public abstract class ConnectedSocket : IDisposable
 {
     /// <summary>The placeholder address of a Unix socket, or of a connection that has already ended.</summary>
@@ -22,7 +25,9 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>Whether it uses TLS.</summary>
     public abstract bool IsEncrypted { get; }
 
-    /// <summary>Which of the <see cref="INetwork.SocketThreads"/> is to serve it, if the system allows a choice; null: any. To be set before a connection takes it over.</summary>
+    /// <summary>
+    /// Which of the <see cref="INetwork.SocketThreads"/> is to serve it, if the system allows a choice; null: any. To be set before a connection takes it over.
+    /// </summary>
     public int? PreferredThread { get; set; }
 
     /// <summary>The system's descriptor or handle, for display only.</summary>

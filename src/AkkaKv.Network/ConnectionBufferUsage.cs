@@ -1,6 +1,9 @@
 namespace AkkaKv.Network;
 
-/// <summary>The buffer memory of one connection, reported to the node's counters so that their sum is always exact, even just after a close. Output that the network takes at once is never reported, and costs nothing. Use it under the connection's lock.</summary>
+/// <summary>
+/// The buffer memory of one connection, reported to the node's counters so that their sum is always exact, even just after a close. Output that the network
+/// takes at once is never reported, and costs nothing. Use it under the connection's lock.
+/// </summary>
 internal struct ConnectionBufferUsage(TrafficCounters counters)
 {
     private TrafficCounters _counters = counters;

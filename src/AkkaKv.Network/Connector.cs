@@ -60,7 +60,8 @@ public static class Connector
     }
 
     /// <summary>The first of the addresses that answers.</summary>
-    internal static async Task<Socket> ConnectToAnyAsync(IPAddress[] addresses, int port, CancellationToken deadline, IPAddress? source = null, bool isUnwatched = false)
+    internal static async Task<Socket> ConnectToAnyAsync(
+        IPAddress[] addresses, int port, CancellationToken deadline, IPAddress? source = null, bool isUnwatched = false)
     {
         var attempts = new List<Task<Socket>>();
         using var over = CancellationTokenSource.CreateLinkedTokenSource(deadline);
@@ -133,7 +134,8 @@ public static class Connector
         return ended ? await first.ConfigureAwait(false) : null;
     }
 
-    private static async Task<Socket> ConnectToAsync(IPEndPoint endPoint, IPAddress? source, bool isUnwatched, CancellationToken callersDeadline, CancellationToken over)
+    private static async Task<Socket> ConnectToAsync(
+        IPEndPoint endPoint, IPAddress? source, bool isUnwatched, CancellationToken callersDeadline, CancellationToken over)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(over);
         if (!callersDeadline.CanBeCanceled)
@@ -173,7 +175,10 @@ public static class Connector
         }
     }
 
-    /// <summary>Avoids .NET's task-based connect: on an immediate failure it loads debug symbols for a stack trace. That takes milliseconds, just when a master has died.</summary>
+    /// <summary>
+    /// Avoids .NET's task-based connect: on an immediate failure it loads debug symbols for a stack trace. That takes milliseconds, just when a master has
+    /// died.
+    /// </summary>
     private static Task ConnectWatchedAsync(Socket socket, IPEndPoint endPoint)
     {
         var done = new TaskCompletionSource();
@@ -253,7 +258,10 @@ public static class Connector
         }
     }
 
-    /// <summary>Ranks the errors of a host's addresses; the highest is reported. An unusable address says nothing about the host, a refusal shows that one address has no listener, and a timeout leaves open whether the host is up.</summary>
+    /// <summary>
+    /// Ranks the errors of a host's addresses; the highest is reported. An unusable address says nothing about the host, a refusal shows that one address has
+    /// no listener, and a timeout leaves open whether the host is up.
+    /// </summary>
     private static int Weight(SocketException e) => e.SocketErrorCode switch
     {
         SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported or SocketError.NetworkUnreachable => 0,

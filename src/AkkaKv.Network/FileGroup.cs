@@ -37,7 +37,9 @@ internal static partial class FileGroup
             }
         }
 
-        return uint.TryParse(group, NumberStyles.None, CultureInfo.InvariantCulture, out var id) && id != Unchanged ? id : throw new IOException($"there is no group {group}");
+        return uint.TryParse(group, NumberStyles.None, CultureInfo.InvariantCulture, out var id) && id != Unchanged
+            ? id
+            : throw new IOException($"there is no group {group}");
     }
 
     [LibraryImport("libc", EntryPoint = "getgrnam", StringMarshalling = StringMarshalling.Utf8)]

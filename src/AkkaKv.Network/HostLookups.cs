@@ -3,7 +3,10 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>Resolves host names. An unresponsive name server takes seconds, and the caller often gives up earlier. The lookup then continues, is shared by all callers for that name, and its result is cached briefly for a retry.</summary>
+/// <summary>
+/// Resolves host names. An unresponsive name server takes seconds, and the caller often gives up earlier. The lookup then continues, is shared by all callers
+/// for that name, and its result is cached briefly for a retry.
+/// </summary>
 /// <param name="resolve">Asks the system.</param>
 /// <param name="time">The clock.</param>
 internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeProvider time)

@@ -2,10 +2,15 @@ using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Network;
 
-/// <summary>A machine's network. Safe from any thread. Callbacks run on threads of the network, never inside the call that they answer, and must be quick.</summary>
+/// <summary>
+/// A machine's network. Safe from any thread. Callbacks run on threads of the network, never inside the call that they answer, and must be quick.
+/// </summary>
 public interface INetwork
 {
-    /// <summary>The longest time, in milliseconds, for which a socket thread has currently been busy without polling its sockets. It is 0 for a network without such threads.</summary>
+    /// <summary>
+    /// The longest time, in milliseconds, for which a socket thread has currently been busy without polling its sockets. It is 0 for a network without such
+    /// threads.
+    /// </summary>
     long LongestStallMs => 0;
 
     /// <summary>How many threads serve accepted sockets.</summary>
@@ -52,7 +57,9 @@ public interface INetwork
     /// </summary>
     bool TryAtEndOfRound(Action action);
 
-    /// <summary>Looks hosts up in the background, so that <see cref="Connect"/> reaches them even while the name server is silent. A network without one does nothing.</summary>
+    /// <summary>
+    /// Looks hosts up in the background, so that <see cref="Connect"/> reaches them even while the name server is silent. A network without one does nothing.
+    /// </summary>
     void PrefetchAddresses(IReadOnlyList<string> hosts)
     {
     }

@@ -14,7 +14,8 @@ public sealed record ListenAddress(string Host, bool IsOptional = false)
 
     /// <summary>Reads addresses with blanks between them.</summary>
     public static IReadOnlyList<ListenAddress> ParseAll(string text) =>
-        [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => word.StartsWith('-') ? new ListenAddress(word[1..], IsOptional: true) : new ListenAddress(word))];
+        [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(word => word.StartsWith('-') ? new ListenAddress(word[1..], IsOptional: true) : new ListenAddress(word))];
 
     /// <summary>The first address of those that <see cref="ParseAll"/> reads: the one by which the others know the server.</summary>
     public static string FirstHost(string text) => ParseAll(text) is [var first, ..] ? first.Host : "";

@@ -2,7 +2,9 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>Sets optional socket options, and ignores those that the system refuses. A peer that has already disconnected is noticed by the first receive.</summary>
+/// <summary>
+/// Sets optional socket options, and ignores those that the system refuses. A peer that has already disconnected is noticed by the first receive.
+/// </summary>
 public static class SocketOptions
 {
     /// <summary>The longest keepalive interval that Linux accepts (MAX_TCP_KEEPIDLE and MAX_TCP_KEEPINTVL); other systems accept it as well.</summary>

@@ -4,7 +4,9 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>Stands in for a name server that is silent or failing, with its last answer for each name (as in RFC 8767). A name server that answers always wins.</summary>
+/// <summary>
+/// Stands in for a name server that is silent or failing, with its last answer for each name (as in RFC 8767). A name server that answers always wins.
+/// </summary>
 /// <param name="lookups">Asks the name server.</param>
 /// <param name="patience">How long to wait for a fresh answer when an earlier one is known.</param>
 internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
@@ -60,7 +62,9 @@ internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
         }
     }
 
-    /// <summary>No connection could be made to a host. A refusal shows that it is still there; otherwise its address may soon be given to another machine.</summary>
+    /// <summary>
+    /// No connection could be made to a host. A refusal shows that it is still there; otherwise its address may soon be given to another machine.
+    /// </summary>
     public void OnConnectFailed(string host, SocketError error)
     {
         lookups.Forget(host);

@@ -70,8 +70,10 @@ public sealed class SystemNetwork : INetwork
         {
             return new ConnectResult(request switch
             {
-                { Timeout: { } timeout } => await Connector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source, timeout).ConfigureAwait(false),
-                { SharesAcceptedThreads: true, Tls: null, Source: null } when IPAddress.TryParse(request.Host, out var address) => ConnectBlocking(new IPEndPoint(address, request.Port)),
+                { Timeout: { } timeout } =>
+                    await Connector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source, timeout).ConfigureAwait(false),
+                { SharesAcceptedThreads: true, Tls: null, Source: null } when IPAddress.TryParse(request.Host, out var address) =>
+                    ConnectBlocking(new IPEndPoint(address, request.Port)),
                 { IsLongLived: true, Tls: null } => SystemSocket.Unwatched(
                     await Connector.ConnectAsync(request.Host, request.Port, CancellationToken.None, request.Source, isUnwatched: true).ConfigureAwait(false)),
                 _ => await Connector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source).ConfigureAwait(false),
@@ -108,7 +110,8 @@ public sealed class SystemNetwork : INetwork
     {
         try
         {
-            var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(card => card.GetIPProperties().UnicastAddresses).Select(address => address.Address).ToHashSet();
+            var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(card => card.GetIPProperties().UnicastAddresses)
+                .Select(address => address.Address).ToHashSet();
             var found = await SystemResolver.AskAsync(host).ConfigureAwait(false);
             return found.Length > 0 && found.All(own.Contains);
         }

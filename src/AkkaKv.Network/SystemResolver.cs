@@ -7,7 +7,9 @@ namespace AkkaKv.Network;
 /// <summary>The system's resolver.</summary>
 internal static class SystemResolver
 {
-    /// <summary>Asks on a thread of its own. On Linux .NET's asynchronous lookup blocks a thread of the pool, so a silent name server would stall timers and actors.</summary>
+    /// <summary>
+    /// Asks on a thread of its own. On Linux .NET's asynchronous lookup blocks a thread of the pool, so a silent name server would stall timers and actors.
+    /// </summary>
     public static Task<IPAddress[]> AskAsync(string host)
     {
         if (IPAddress.TryParse(host, out _))

@@ -21,7 +21,8 @@ public sealed class TcpAcceptor : IDisposable
         _listener = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            // .NET already lets a restarted server bind its port while old connections linger. Do not set ReuseAddress: on Linux it would share the port with a second server.
+            // .NET already lets a restarted server bind its port while old connections linger. Do not set ReuseAddress: on Linux it would share the port with a
+            // second server.
             if (isDual && endPoint.Address.Equals(IPAddress.IPv6Any))
             {
                 _listener.DualMode = true;

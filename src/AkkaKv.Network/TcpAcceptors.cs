@@ -10,9 +10,13 @@ public static class TcpAcceptors
     private const int PortTries = 10;
 
     /// <summary>Listens on all addresses of one host; see <see cref="Open(IReadOnlyList{ListenAddress}, int, int, Action{Socket})"/>.</summary>
-    public static IReadOnlyList<TcpAcceptor> Open(string host, int port, int backlog, Action<Socket> accepted) => Open([new ListenAddress(host)], port, backlog, accepted);
+    public static IReadOnlyList<TcpAcceptor> Open(string host, int port, int backlog, Action<Socket> accepted) =>
+        Open([new ListenAddress(host)], port, backlog, accepted);
 
-    /// <summary>Listens on all addresses. If a name resolves to an address that this system lacks, such as <c>::1</c> for <c>localhost</c> in many containers, that address is skipped as long as the name has another.</summary>
+    /// <summary>
+    /// Listens on all addresses. If a name resolves to an address that this system lacks, such as <c>::1</c> for <c>localhost</c> in many containers, that
+    /// address is skipped as long as the name has another.
+    /// </summary>
     /// <param name="addresses">The addresses, at least one.</param>
     /// <param name="port">The port; with 0 the system chooses one, the same for all addresses.</param>
     /// <param name="backlog">How many connections may wait to be accepted.</param>
@@ -72,7 +76,8 @@ public static class TcpAcceptors
         var all = places.SelectMany(place => place.Addresses).ToHashSet();
         var bound = new HashSet<IPAddress>();
         bool IsNeeded(IPAddress address) =>
-            (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any) || !all.Contains(address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any))
+            (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)
+                || !all.Contains(address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any))
             && bound.Add(address);
         return [.. places.Select(place => place with { Addresses = [.. place.Addresses.Where(IsNeeded)] }).Where(place => place.Addresses.Count > 0)];
     }

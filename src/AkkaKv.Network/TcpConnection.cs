@@ -6,8 +6,14 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network;
 
-/// <summary>One connection, over TCP or a Unix socket. Input goes into a buffer that grows only as bytes arrive; output leaves from a queue, one send at a time. Nothing is allocated per receive or send. <see cref="SocketIo"/> does the socket calls.</summary>
-/// <remarks>One thread at a time receives: <see cref="OnInput"/> is called with the new bytes and returns whether to go on. If it returns false, the thread that finishes the work calls <see cref="ContinueReceiving"/>. Any thread may send.</remarks>
+/// <summary>
+/// One connection, over TCP or a Unix socket. Input goes into a buffer that grows only as bytes arrive; output leaves from a queue, one send at a time. Nothing
+/// is allocated per receive or send. <see cref="SocketIo"/> does the socket calls.
+/// </summary>
+/// <remarks>
+/// One thread at a time receives: <see cref="OnInput"/> is called with the new bytes and returns whether to go on. If it returns false, the thread that
+/// finishes the work calls <see cref="ContinueReceiving"/>. Any thread may send.
+/// </remarks>
 public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
 {
     /// <summary>An incomplete request of up to this many bytes is moved to a small array while the rest is awaited.</summary>
@@ -240,7 +246,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         Close();
     }
 
-    /// <summary>Holds further output back, so that it arrives together with the close that follows. Clients check for a close before their next request, which would otherwise be lost.</summary>
+    /// <summary>
+    /// Holds further output back, so that it arrives together with the close that follows. Clients check for a close before their next request, which would
+    /// otherwise be lost.
+    /// </summary>
     protected void HoldForEnd() => _socket.HoldOutputUntilClosed();
 
     /// <summary>Whether input has arrived that <see cref="OnInput"/> has not consumed. Call it only while no receive is running.</summary>
@@ -276,7 +285,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         OnClosed();
     }
 
-    /// <summary>Called from <see cref="OnInput"/>: moves the unread bytes from <paramref name="from"/> on into external memory, and receives into that until it is full. The memory is pinned while it is written; if that fails, the connection ends.</summary>
+    /// <summary>
+    /// Called from <see cref="OnInput"/>: moves the unread bytes from <paramref name="from"/> on into external memory, and receives into that until it is full.
+    /// The memory is pinned while it is written; if that fails, the connection ends.
+    /// </summary>
     protected void ReceiveElsewhere(Memory<byte> memory, int from)
     {
         _elsewhereBytes = InputEnd - from;

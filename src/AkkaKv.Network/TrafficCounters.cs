@@ -22,7 +22,10 @@ public sealed class TrafficCounters(TrafficCounters? whole = null)
     /// <summary>The number of sends.</summary>
     public long Sends => Volatile.Read(ref _sends);
 
-    /// <summary>Bytes in the connections' buffers now: incomplete or unexecuted requests, and unsent output. Buffers that a connection needs only while a thread serves it are not counted.</summary>
+    /// <summary>
+    /// Bytes in the connections' buffers now: incomplete or unexecuted requests, and unsent output. Buffers that a connection needs only while a thread serves
+    /// it are not counted.
+    /// </summary>
     public long Held => Volatile.Read(ref _held);
 
     /// <summary>Adds to the held bytes; a negative number subtracts.</summary>

@@ -4,14 +4,17 @@ using System.Net.Sockets;
 namespace AkkaKv.Network;
 
 /// <summary>
-/// Listens on a Unix socket, a file by which programs of the same machine connect, and hands each accepted socket on. The handler runs on the accepting thread and must be quick.
+/// Listens on a Unix socket, a file by which programs of the same machine connect, and hands each accepted socket on. The handler runs on the accepting thread
+/// and must be quick.
 /// </summary>
 internal sealed class UnixAcceptor : IListener
 {
     private readonly Socket _listener;
     private readonly Action<Socket> _accepted;
 
-    /// <summary>Makes the file and listens; accepting begins with <see cref="Start"/>. The file of a process that has ended without removing it is replaced.</summary>
+    /// <summary>
+    /// Makes the file and listens; accepting begins with <see cref="Start"/>. The file of a process that has ended without removing it is replaced.
+    /// </summary>
     /// <param name="path">The file.</param>
     /// <param name="permissions">The file's permissions; a client needs write permission to connect. None: the default for a new file (umask).</param>
     /// <param name="group">The file's group, by name or number; empty: that of any new file.</param>
@@ -79,7 +82,10 @@ internal sealed class UnixAcceptor : IListener
         }
     }
 
-    /// <summary>Removes a stale socket file. Redis removes any file; here it must be a socket without a listener, or a running server would silently lose its clients, and another file its content.</summary>
+    /// <summary>
+    /// Removes a stale socket file. Redis removes any file; here it must be a socket without a listener, or a running server would silently lose its clients,
+    /// and another file its content.
+    /// </summary>
     private static void RemoveLeftOver(string path, UnixDomainSocketEndPoint endPoint)
     {
         if (Directory.Exists(path))

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence;
 
-/// <summary>The digest that DEBUG DIGEST shows, identical to Redis's (debug.c). It is equal for equal data, whatever the order of keys and members and whatever their encoding. It serves to compare servers and is no security measure.</summary>
+/// <summary>
+/// The digest that DEBUG DIGEST shows, identical to Redis's (debug.c). It is equal for equal data, whatever the order of keys and members and whatever their
+/// encoding. It serves to compare servers and is no security measure.
+/// </summary>
 public struct DataDigest
 {
     private ValueDigest _digest;

@@ -29,7 +29,8 @@ public sealed class FileContents
 
     /// <summary>The bytes of one of the files.</summary>
     /// <exception cref="IOException">It could not be read.</exception>
-    public byte[] GetBytes(string path) => _files[path].Problem is { } problem ? throw new IOException($"{path} cannot be read: {problem}") : _files[path].Bytes;
+    public byte[] GetBytes(string path) =>
+        _files[path].Problem is { } problem ? throw new IOException($"{path} cannot be read: {problem}") : _files[path].Bytes;
 
     /// <summary>The text of one of the files: UTF-8, unless a byte order mark says otherwise.</summary>
     /// <exception cref="IOException">It could not be read.</exception>

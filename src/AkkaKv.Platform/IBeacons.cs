@@ -13,7 +13,9 @@ public enum BeaconState
     Absent,
 }
 
-/// <summary>A beacon is a random name that the kernel holds for a process until the last of its threads has ended. No name is used twice. Safe from any thread.</summary>
+/// <summary>
+/// A beacon is a random name that the kernel holds for a process until the last of its threads has ended. No name is used twice. Safe from any thread.
+/// </summary>
 public interface IBeacons
 {
     /// <summary>The beacon of this process; empty if it can have none.</summary>

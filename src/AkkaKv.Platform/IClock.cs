@@ -23,5 +23,6 @@ public static class ClockExtensions
     public static long UnixMs(this IClock clock) => clock.UtcNow.ToUnixTimeMilliseconds();
 
     /// <summary>The time since an earlier reading of <see cref="IClock.Nanoseconds"/>.</summary>
-    public static TimeSpan Since(this IClock clock, long startNanoseconds) => TimeSpan.FromTicks((clock.Nanoseconds - startNanoseconds) / TimeSpan.NanosecondsPerTick);
+    public static TimeSpan Since(this IClock clock, long startNanoseconds) =>
+        TimeSpan.FromTicks((clock.Nanoseconds - startNanoseconds) / TimeSpan.NanosecondsPerTick);
 }

@@ -20,7 +20,8 @@ public interface IDisk
     /// <param name="share">The access that other processes keep meanwhile. <see cref="FileShare.None"/> takes a lock that ends with the process.</param>
     /// <param name="options">Hints for the system, or <see cref="FileOptions.DeleteOnClose"/>.</param>
     /// <param name="permissions">The Unix permissions of a new file; null for the default.</param>
-    IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None, UnixFileMode? permissions = null);
+    IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,
+        UnixFileMode? permissions = null);
 
     /// <summary>Whether a file has this path.</summary>
     bool FileExists(string path);

@@ -1,6 +1,9 @@
 namespace AkkaKv.Platform;
 
-/// <summary>Information about a node's process from the operating system and the runtime. INFO shows it, so it is part of the bytes that a node sends. Safe from any thread.</summary>
+/// <summary>
+/// Information about a node's process from the operating system and the runtime. INFO shows it, so it is part of the bytes that a node sends. Safe from any
+/// thread.
+/// </summary>
 public interface IProcess
 {
     /// <summary>The properties that do not change while the process runs.</summary>
@@ -15,7 +18,9 @@ public interface IProcess
     /// <summary>Measures memory and processor time. It costs several system calls.</summary>
     ProcessUsage MeasureUsage();
 
-    /// <summary>Raises the limit of open files (<c>ulimit -n</c>) as far as the system allows. Returns <paramref name="wanted"/>, or the limit if that is lower.</summary>
+    /// <summary>
+    /// Raises the limit of open files (<c>ulimit -n</c>) as far as the system allows. Returns <paramref name="wanted"/>, or the limit if that is lower.
+    /// </summary>
     long RaiseOpenFileLimit(long wanted);
 
     /// <summary>Ends the process at once, without an orderly shutdown of the node.</summary>

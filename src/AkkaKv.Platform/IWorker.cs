@@ -4,8 +4,8 @@ namespace AkkaKv.Platform;
 public interface IWorker
 {
     /// <summary>
-    /// Ends the worker's wait. If it is not waiting, its next wait ends at once, so no call is lost; several calls may count as one. It never runs a step itself, allocates nothing, is safe
-    /// from any thread, and does nothing after the job has ended.
+    /// Ends the worker's wait. If it is not waiting, its next wait ends at once, so no call is lost; several calls may count as one. It never runs a step
+    /// itself, allocates nothing, is safe from any thread, and does nothing after the job has ended.
     /// </summary>
     void Wake();
 }

@@ -2,7 +2,8 @@ namespace AkkaKv.Platform;
 
 /// <summary>Runs work in the background. Safe from any thread.</summary>
 /// <remarks>
-/// The simulator runs each piece of work whole, on its only thread, at a time of its choosing. So work must never wait for other work, except through <see cref="WaitUntil"/>.
+/// The simulator runs each piece of work whole, on its only thread, at a time of its choosing. So work must never wait for other work, except through
+/// <see cref="WaitUntil"/>.
 /// </remarks>
 public interface IWorkers
 {
@@ -16,8 +17,8 @@ public interface IWorkers
     void RunLong(string name, Action work);
 
     /// <summary>
-    /// Starts a thread for a job that may block on the disk and must react quickly. Its first step runs when it is woken. Steps run one at a time, each as a piece of work of its own, and
-    /// a message that a step posts is never handled inside that step.
+    /// Starts a thread for a job that may block on the disk and must react quickly. Its first step runs when it is woken. Steps run one at a time, each as a
+    /// piece of work of its own, and a message that a step posts is never handled inside that step.
     /// </summary>
     /// <param name="name">The thread's name.</param>
     /// <param name="step">Does the next part of the job.</param>

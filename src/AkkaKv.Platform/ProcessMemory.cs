@@ -3,7 +3,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Platform;
 
-/// <summary>Reads the process's resident memory. .NET opens a file in /proc for each reading, and throws when no descriptor is free; here the file stays open.</summary>
+/// <summary>
+/// Reads the process's resident memory. .NET opens a file in /proc for each reading, and throws when no descriptor is free; here the file stays open.
+/// </summary>
 internal static class ProcessMemory
 {
     private static readonly SafeFileHandle? Pages = Open();

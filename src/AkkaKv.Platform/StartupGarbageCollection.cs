@@ -1,8 +1,8 @@
 namespace AkkaKv.Platform;
 
 /// <summary>
-/// Collects garbage once when a process has started. Left alone, the collector moves the start's 2 MB of long-lived objects to the oldest generation under the first load, in a pause several times
-/// as long as the usual ones.
+/// Collects garbage once when a process has started. Left alone, the collector moves the start's 2 MB of long-lived objects to the oldest generation under the
+/// first load, in a pause several times as long as the usual ones.
 /// </summary>
 public static class StartupGarbageCollection
 {

@@ -22,10 +22,13 @@ public sealed unsafe partial class SystemClock : IClock
     public long MonotonicMs => Environment.TickCount64;
 
     /// <inheritdoc/>
-    public long Nanoseconds => Stopwatch.Frequency == NanosecondsPerSecond ? Stopwatch.GetTimestamp() : Stopwatch.GetElapsedTime(0).Ticks * TimeSpan.NanosecondsPerTick;
+    public long Nanoseconds =>
+        Stopwatch.Frequency == NanosecondsPerSecond ? Stopwatch.GetTimestamp() : Stopwatch.GetElapsedTime(0).Ticks * TimeSpan.NanosecondsPerTick;
 
     /// <inheritdoc/>
-    /// <remarks>Linux's monotonic clock stops during a suspend, so a resumed master would trust a lease that another node holds by now. CLOCK_BOOTTIME keeps counting.</remarks>
+    /// <remarks>
+    /// Linux's monotonic clock stops during a suspend, so a resumed master would trust a lease that another node holds by now. CLOCK_BOOTTIME keeps counting.
+    /// </remarks>
     public long LeaseMs => HasBootTime ? ReadBootTimeMs() : Environment.TickCount64;
 
     /// <inheritdoc/>

@@ -35,7 +35,8 @@ public sealed class SystemDisk : IDisk
     public int ProcessId => Environment.ProcessId;
 
     /// <inheritdoc/>
-    public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None, UnixFileMode? permissions = null)
+    public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,
+        UnixFileMode? permissions = null)
     {
         // File.OpenHandle cannot set the permissions of a new file.
         var settings = new FileStreamOptions { Mode = mode, Access = access, Share = share, Options = options, BufferSize = 0 };
@@ -55,7 +56,9 @@ public sealed class SystemDisk : IDisk
 
     /// <inheritdoc/>
     public FileStatus? GetStatus(string path) =>
-        new FileInfo(path) is { Exists: true } file ? new FileStatus(file.Length, file.LastWriteTimeUtc, OperatingSystem.IsWindows() ? null : file.UnixFileMode) : null;
+        new FileInfo(path) is { Exists: true } file
+            ? new FileStatus(file.Length, file.LastWriteTimeUtc, OperatingSystem.IsWindows() ? null : file.UnixFileMode)
+            : null;
 
     /// <inheritdoc/>
     public string ResolveLinks(string path) => File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;

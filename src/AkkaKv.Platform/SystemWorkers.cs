@@ -97,7 +97,8 @@ public sealed class SystemWorkers : IWorkers
             Pending[this] = true;
             if (delay > TimeSpan.Zero && delay < TimerResolution)
             {
-                ThreadPool.UnsafeQueueUserWorkItem(static state => state.Delayed.SleepAndElapse(state.Delay), (Delayed: this, Delay: delay), preferLocal: false);
+                ThreadPool.UnsafeQueueUserWorkItem(
+                    static state => state.Delayed.SleepAndElapse(state.Delay), (Delayed: this, Delay: delay), preferLocal: false);
             }
             else
             {

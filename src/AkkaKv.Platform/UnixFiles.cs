@@ -3,7 +3,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Platform;
 
-/// <summary>The file calls of libc that .NET lacks, or whose errors it hides: its <c>Flush(true)</c> and <c>FlushToDisk</c> return normally when fsync fails.</summary>
+/// <summary>
+/// The file calls of libc that .NET lacks, or whose errors it hides: its <c>Flush(true)</c> and <c>FlushToDisk</c> return normally when fsync fails.
+/// </summary>
 public static partial class UnixFiles
 {
     /// <summary>A separate library name, so that the import resolver does not affect this assembly's other libc calls.</summary>
@@ -16,12 +18,17 @@ public static partial class UnixFiles
     private const int IsDirectory = 21;
     private const int InvalidArgument = 22;
 
-    // Resolves the symbols as a C program does, so that a preloaded library that replaces fsync (fault injection, a user-space file system) also sees these calls.
+    // Resolves the symbols as a C program does, so that a preloaded library that replaces fsync (fault injection, a user-space file system) also sees these
+    // calls.
     static UnixFiles() => NativeLibrary.SetDllImportResolver(
         typeof(UnixFiles).Assembly,
-        static (name, assembly, search) => name != Library ? 0 : OperatingSystem.IsLinux() ? NativeLibrary.GetMainProgramHandle() : NativeLibrary.Load("libc", assembly, search));
+        static (name, assembly, search) => name != Library ? 0 : OperatingSystem.IsLinux()
+            ? NativeLibrary.GetMainProgramHandle()
+            : NativeLibrary.Load("libc", assembly, search));
 
-    /// <summary>Whether an error of fsync means that this file system cannot sync directories (CIFS, some of FUSE). Redis ignores the same two errors.</summary>
+    /// <summary>
+    /// Whether an error of fsync means that this file system cannot sync directories (CIFS, some of FUSE). Redis ignores the same two errors.
+    /// </summary>
     public static bool IsUnsupported(int error) => error is BadDescriptor or InvalidArgument;
 
     internal static bool TryLink(string source, string target) => Link(source, target) == 0;

@@ -84,7 +84,9 @@ public struct Arguments
     /// <summary>The request that begins at argument <paramref name="index"/>.</summary>
     public readonly Arguments From(int index) => new(_buffer, _ranges, _first + index, Count - index, _start, rawLength: 0);
 
-    /// <summary>Assigns to a field of a heap object. The requests of a batch share their arrays, so this usually avoids the garbage collector's write barrier.</summary>
+    /// <summary>
+    /// Assigns to a field of a heap object. The requests of a batch share their arrays, so this usually avoids the garbage collector's write barrier.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Assign(in Arguments other)
     {

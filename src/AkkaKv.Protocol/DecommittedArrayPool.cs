@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Protocol;
 
 /// <summary>
-/// Unused arrays whose pages have gone back to the operating system. They are handed out again until the garbage collector takes them, because every few megabytes of new pinned arrays cause a
-/// full collection.
+/// Unused arrays whose pages have gone back to the operating system. They are handed out again until the garbage collector takes them, because every few
+/// megabytes of new pinned arrays cause a full collection.
 /// </summary>
 internal static class DecommittedArrayPool
 {

@@ -4,7 +4,8 @@ using System.Text;
 namespace AkkaKv.Protocol;
 
 /// <summary>
-/// Reads a double as C's strtod does: decimal with optional point and exponent, hexadecimal with a binary exponent (0x1.8p3), "inf", "infinity" and "nan" in any case.
+/// Reads a double as C's strtod does: decimal with optional point and exponent, hexadecimal with a binary exponent (0x1.8p3), "inf", "infinity" and "nan" in
+/// any case.
 /// </summary>
 public static class DoubleReader
 {
@@ -24,7 +25,9 @@ public static class DoubleReader
             && !outOfRange && !double.IsNaN(value);
     }
 
-    /// <summary>Parses a bound of a score range, more leniently: leading blanks are skipped, an empty text is 0, a zero byte ends the text, and overflow gives infinity.</summary>
+    /// <summary>
+    /// Parses a bound of a score range, more leniently: leading blanks are skipped, an empty text is 0, a zero byte ends the text, and overflow gives infinity.
+    /// </summary>
     public static bool TryParseLimit(ReadOnlySpan<byte> text, out double value)
     {
         int end = text.IndexOf((byte)0);
@@ -41,7 +44,8 @@ public static class DoubleReader
     }
 
     /// <summary>
-    /// Whether every server reads this valid number alike. Those that do not use strtod differ on hexadecimal numbers, leading blanks, zero bytes and the empty text.
+    /// Whether every server reads this valid number alike. Those that do not use strtod differ on hexadecimal numbers, leading blanks, zero bytes and the empty
+    /// text.
     /// </summary>
     public static bool IsPortable(ReadOnlySpan<byte> text) => !text.IsEmpty && !IsBlank(text[0]) && !text.ContainsAny((byte)'x', (byte)'X', (byte)0);
 

@@ -2,10 +2,12 @@ using System.Numerics;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>Finds short decimal digits for a double by Grisu2 (Loitsch, "Printing Floating-Point Numbers Quickly and Accurately with Integers", 2010).</summary>
+/// <summary>
+/// Finds short decimal digits for a double by Grisu2 (Loitsch, "Printing Floating-Point Numbers Quickly and Accurately with Integers", 2010).
+/// </summary>
 /// <remarks>
-/// .NET's round-trip format always finds the shortest digits. Grisu2, which Redis uses, sometimes finds a longer or a neighbouring form (1e23 has sixteen nines).
-/// Both read back as the same double, but only this one gives the same replies and digests as Redis.
+/// .NET's round-trip format always finds the shortest digits. Grisu2, which Redis uses, sometimes finds a longer or a neighbouring form (1e23 has sixteen
+/// nines). Both read back as the same double, but only this one gives the same replies and digests as Redis.
 /// </remarks>
 internal static class Grisu
 {
@@ -24,7 +26,8 @@ internal static class Grisu
 
     private const double DigitsPerBit = 0.30102999566398114;
 
-    private static readonly (ulong Significand, int Exponent)[] Powers = [.. Enumerable.Range(0, PowerCount).Select(i => PowerOfTen(FirstPower + (i * PowerStep)))];
+    private static readonly (ulong Significand, int Exponent)[] Powers =
+        [.. Enumerable.Range(0, PowerCount).Select(i => PowerOfTen(FirstPower + (i * PowerStep)))];
 
     /// <summary>The digits of a positive, finite value. Multiplied by ten to the power of <paramref name="exponent"/> they read back as that value.</summary>
     public static ulong ToDecimal(double value, out int exponent)
@@ -50,7 +53,10 @@ internal static class Grisu
         return Shorten(upper, upper - lower, upper - Multiply(exact, power), ScaledBits(binaryExponent, index), ref exponent);
     }
 
-    /// <summary>Takes digits of the upper bound until the remainder is within the interval. All values are fixed-point numbers with <paramref name="bits"/> fractional bits.</summary>
+    /// <summary>
+    /// Takes digits of the upper bound until the remainder is within the interval. All values are fixed-point numbers with <paramref name="bits"/> fractional
+    /// bits.
+    /// </summary>
     private static ulong Shorten(ulong upper, ulong width, ulong toExact, int bits, ref int exponent)
     {
         ulong one = 1UL << bits;

@@ -2,7 +2,10 @@ using System.Text;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>Detects an HTTP request on a RESP port. Any web page can make a browser send commands in a request's body. Like Redis, all our ports close the connection without a reply at the first line that is specific to HTTP.</summary>
+/// <summary>
+/// Detects an HTTP request on a RESP port. Any web page can make a browser send commands in a request's body. Like Redis, all our ports close the connection
+/// without a reply at the first line that is specific to HTTP.
+/// </summary>
 public static class HttpRequestDetector
 {
     /// <summary>Whether this command name starts a line that is specific to HTTP.</summary>

@@ -1,6 +1,9 @@
 namespace AkkaKv.Protocol;
 
-/// <summary>Splits an inline command at blanks, as Redis does (sdssplitargs). Double quotes allow \xHH, \n, \r, \t, \b, \a and any other escaped character; single quotes allow only \'. A closing quote must be followed by a blank or the end.</summary>
+/// <summary>
+/// Splits an inline command at blanks, as Redis does (sdssplitargs). Double quotes allow \xHH, \n, \r, \t, \b, \a and any other escaped character; single
+/// quotes allow only \'. A closing quote must be followed by a blank or the end.
+/// </summary>
 internal static class InlineSplitter
 {
     /// <summary>
@@ -68,7 +71,8 @@ internal static class InlineSplitter
                         current = escaped;
                     }
                 }
-                else if (escaped == 'x' && read + 3 < line.Length && HexValue(line[read + 2]) is >= 0 and var high && HexValue(line[read + 3]) is >= 0 and var low)
+                else if (escaped == 'x' && read + 3 < line.Length && HexValue(line[read + 2]) is >= 0 and var high
+                    && HexValue(line[read + 3]) is >= 0 and var low)
                 {
                     read += 3;
                     current = (byte)(high << 4 | low);

@@ -2,7 +2,10 @@ using System.Numerics;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>A pool of large arrays for requests and replies. The first touch of fresh memory is the main cost of a large value: in a virtual machine, ten times the cost of copying it. Arrays unused for a second go back to the operating system, because garbage collections are rare while the data is outside the managed heap.</summary>
+/// <summary>
+/// A pool of large arrays for requests and replies. The first touch of fresh memory is the main cost of a large value: in a virtual machine, ten times the cost
+/// of copying it. Arrays unused for a second go back to the operating system, because garbage collections are rare while the data is outside the managed heap.
+/// </summary>
 public static class LargeArrays
 {
     /// <summary>The shortest array that <see cref="Take"/> returns.</summary>
@@ -26,7 +29,10 @@ public static class LargeArrays
     /// <summary>An array of at least that length, with any content. Its address never changes.</summary>
     public static byte[] Take(int length) => TakeExactly(RoundUp(length));
 
-    /// <summary>Returns an array from <see cref="Take"/> to the pool. Its content is lost and must not be accessed again. Other arrays are left to the garbage collector.</summary>
+    /// <summary>
+    /// Returns an array from <see cref="Take"/> to the pool. Its content is lost and must not be accessed again. Other arrays are left to the garbage
+    /// collector.
+    /// </summary>
     public static void Release(byte[] array)
     {
         if (array.Length == RoundUp(array.Length))

@@ -5,11 +5,12 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Protocol;
 
 /// <summary>
-/// A pooled block of native memory for the replication stream. A backlog of pinned arrays would cause two full garbage collections while it fills, and a lagging replica more.
+/// A pooled block of native memory for the replication stream. A backlog of pinned arrays would cause two full garbage collections while it fills, and a
+/// lagging replica more.
 /// </summary>
 /// <remarks>
-/// Released blocks are kept for reuse, because the first touch of fresh memory is slow. Those that stay unused for a second go back to the operating system. A block that is never released is
-/// freed by the garbage collector, so a reader must keep the block reachable while it uses a span of it.
+/// Released blocks are kept for reuse, because the first touch of fresh memory is slow. Those that stay unused for a second go back to the operating system. A
+/// block that is never released is freed by the garbage collector, so a reader must keep the block reachable while it uses a span of it.
 /// </remarks>
 public sealed unsafe class NativeBlock : MemoryManager<byte>
 {

@@ -4,10 +4,16 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>A buffer of outgoing bytes: a chain of pooled 16 KB segments. Writing and consuming allocate nothing in steady state, and the whole content moves to another buffer in constant time. The bytes are pinned, so their addresses may be passed to the operating system. Not thread-safe, but the pool is.</summary>
+/// <summary>
+/// A buffer of outgoing bytes: a chain of pooled 16 KB segments. Writing and consuming allocate nothing in steady state, and the whole content moves to another
+/// buffer in constant time. The bytes are pinned, so their addresses may be passed to the operating system. Not thread-safe, but the pool is.
+/// </summary>
 public sealed class OutputBuffer : IBufferWriter<byte>
 {
-    /// <summary>Writes of at least this length get their own segments from <see cref="LargeArrays"/>, each up to <see cref="LargeSegmentMax"/> long. They would drain the pool of small segments, or make it too large.</summary>
+    /// <summary>
+    /// Writes of at least this length get their own segments from <see cref="LargeArrays"/>, each up to <see cref="LargeSegmentMax"/> long. They would drain
+    /// the pool of small segments, or make it too large.
+    /// </summary>
     private const int LargeWriteMin = 256 * 1024;
 
     private const int LargeSegmentMax = 1024 * 1024;
@@ -267,7 +273,9 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         Length += count;
     }
 
-    /// <summary>Reserves a gap of up to <see cref="GapSize"/> bytes at the current end, for a header that is known only later; see <see cref="FillGap"/>.</summary>
+    /// <summary>
+    /// Reserves a gap of up to <see cref="GapSize"/> bytes at the current end, for a header that is known only later; see <see cref="FillGap"/>.
+    /// </summary>
     internal OutputSegment OpenGap()
     {
         OutputSegment before = TailWithRoom(GapSize);

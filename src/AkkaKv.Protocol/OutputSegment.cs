@@ -41,12 +41,16 @@ internal sealed class OutputSegment(byte[] bytes, IMemoryOwner<byte>? lent = nul
     }
 
     /// <summary>Creates a segment with a pinned array of at least <paramref name="size"/> bytes.</summary>
-    public static OutputSegment OfSize(int size) => new(size > OutputSegmentPool.SegmentSize ? LargeArrays.Take(size) : GC.AllocateUninitializedArray<byte>(size, pinned: true));
+    public static OutputSegment OfSize(int size) =>
+        new(size > OutputSegmentPool.SegmentSize ? LargeArrays.Take(size) : GC.AllocateUninitializedArray<byte>(size, pinned: true));
 
     public int Free => lent is null ? Bytes.Length - End : 0;
 }
 
-/// <summary>The process-wide pool of segments. It is used once per 16 KB, so a briefly held lock is cheaper than a lock-free design, and preemption cannot make it hand out a segment twice.</summary>
+/// <summary>
+/// The process-wide pool of segments. It is used once per 16 KB, so a briefly held lock is cheaper than a lock-free design, and preemption cannot make it hand
+/// out a segment twice.
+/// </summary>
 internal static class OutputSegmentPool
 {
     /// <summary>The size of a pooled segment, in bytes.</summary>

@@ -3,7 +3,10 @@ using System.Text;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>Splits and quotes words by the rules of inline commands. Redis also uses these for configuration lines and for the first line of a script or function library.</summary>
+/// <summary>
+/// Splits and quotes words by the rules of inline commands. Redis also uses these for configuration lines and for the first line of a script or function
+/// library.
+/// </summary>
 public static class QuotedWords
 {
     /// <summary>The words of <paramref name="line"/> without their quotes, a character for each byte; null where the quotes do not balance.</summary>

@@ -25,13 +25,17 @@ public enum RepeatRule
     WholeDocument,
 }
 
-/// <summary>Writes that leave the same data when they run twice in a row, and whose reply the client does not depend on. A repeated <c>SET lock id NX</c> also leaves the same data, but tells the holder that it did not get the lock. Data nodes and routers both need this list.</summary>
+/// <summary>
+/// Writes that leave the same data when they run twice in a row, and whose reply the client does not depend on. A repeated <c>SET lock id NX</c> also leaves
+/// the same data, but tells the holder that it did not get the lock. Data nodes and routers both need this list.
+/// </summary>
 public static class RepeatableWrites
 {
     /// <summary>The rules, by the commands' names.</summary>
     public static FrozenDictionary<string, RepeatRule> Rules { get; } = new (string Names, RepeatRule Rule)[]
     {
-        ("del getex hdel hmset hset lset mset persist pfadd psetex sadd setex setrange srem unlink xack xdel zrem zremrangebylex zremrangebyscore", RepeatRule.Always),
+        ("del getex hdel hmset hset lset mset persist pfadd psetex sadd setex setrange srem unlink xack xdel zrem zremrangebylex zremrangebyscore",
+            RepeatRule.Always),
         ("set", RepeatRule.ExpiryOnly),
         ("expire expireat pexpire pexpireat", RepeatRule.NoCondition),
         ("geoadd zadd", RepeatRule.NoLeadingOption),
@@ -45,7 +49,8 @@ public static class RepeatableWrites
     private static bool Allows(RepeatRule rule, in Arguments request) => rule switch
     {
         RepeatRule.Always => true,
-        RepeatRule.ExpiryOnly => request.Count == 3 || (request.Count == 4 && Ascii.EqualsIgnoreCase(request[3], "KEEPTTL"u8)) || (request.Count == 5 && IsExpiry(request[3])),
+        RepeatRule.ExpiryOnly => request.Count == 3 || (request.Count == 4 && Ascii.EqualsIgnoreCase(request[3], "KEEPTTL"u8))
+            || (request.Count == 5 && IsExpiry(request[3])),
         RepeatRule.NoCondition => request.Count == 3,
         RepeatRule.NoLeadingOption => request.Count > 2 && request[2] is [var first, ..] && !char.IsAsciiLetter((char)first),
         RepeatRule.WholeDocument => request.Count == 4 && request[2] is [(byte)'$' or (byte)'.'],
@@ -53,5 +58,6 @@ public static class RepeatableWrites
     };
 
     private static bool IsExpiry(ReadOnlySpan<byte> option) =>
-        Ascii.EqualsIgnoreCase(option, "EX"u8) || Ascii.EqualsIgnoreCase(option, "PX"u8) || Ascii.EqualsIgnoreCase(option, "EXAT"u8) || Ascii.EqualsIgnoreCase(option, "PXAT"u8);
+        Ascii.EqualsIgnoreCase(option, "EX"u8) || Ascii.EqualsIgnoreCase(option, "PX"u8) || Ascii.EqualsIgnoreCase(option, "EXAT"u8)
+            || Ascii.EqualsIgnoreCase(option, "PXAT"u8);
 }

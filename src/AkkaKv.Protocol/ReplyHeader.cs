@@ -22,7 +22,10 @@ internal readonly record struct ReplyHeader(byte Type, long Number, int TextStar
         _ => 0,
     };
 
-    /// <summary>Reads the line at <paramref name="position"/> and advances past it. An attribute (<c>|</c>) is reported like a map; it is not a reply by itself but precedes one.</summary>
+    /// <summary>
+    /// Reads the line at <paramref name="position"/> and advances past it. An attribute (<c>|</c>) is reported like a map; it is not a reply by itself but
+    /// precedes one.
+    /// </summary>
     public static ParseStatus Read(ReadOnlySpan<byte> bytes, ref int position, out ReplyHeader header)
     {
         header = default;

@@ -2,7 +2,9 @@ using System.Buffers.Text;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>Parses RESP2 and RESP3 replies incrementally. It allocates only for bytes that have arrived, never for an announced length. Attributes are skipped.</summary>
+/// <summary>
+/// Parses RESP2 and RESP3 replies incrementally. It allocates only for bytes that have arrived, never for an announced length. Attributes are skipped.
+/// </summary>
 public sealed class ReplyReader
 {
     /// <summary>The deepest nesting that is accepted. It is above that of any reply of a node: a script's has up to 2,000 levels, and EXEC adds one.</summary>
@@ -23,7 +25,10 @@ public sealed class ReplyReader
         ErrorMessage = "";
     }
 
-    /// <summary>Reads the next reply from <paramref name="position"/> and advances past the bytes used. With <see cref="ParseStatus.Ok"/>, <paramref name="value"/> is the reply. With <see cref="ParseStatus.NeedMore"/>, the bytes before the position may be dropped, and the next call must continue there.</summary>
+    /// <summary>
+    /// Reads the next reply from <paramref name="position"/> and advances past the bytes used. With <see cref="ParseStatus.Ok"/>, <paramref name="value"/> is
+    /// the reply. With <see cref="ParseStatus.NeedMore"/>, the bytes before the position may be dropped, and the next call must continue there.
+    /// </summary>
     public ParseStatus Read(ReadOnlySpan<byte> bytes, ref int position, out RespValue value)
     {
         while (true)

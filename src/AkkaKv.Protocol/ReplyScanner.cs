@@ -1,6 +1,9 @@
 namespace AkkaKv.Protocol;
 
-/// <summary>Finds where replies end in a byte stream without building values, so that a router can forward them. It can resume at any byte, and a long string need not stay in one buffer.</summary>
+/// <summary>
+/// Finds where replies end in a byte stream without building values, so that a router can forward them. It can resume at any byte, and a long string need not
+/// stay in one buffer.
+/// </summary>
 public sealed class ReplyScanner
 {
     // Only JSON documents and the results of scripts nest deeper.
@@ -29,7 +32,11 @@ public sealed class ReplyScanner
         _attributed = false;
     }
 
-    /// <summary>Scans from <paramref name="position"/>. <see cref="ParseStatus.Ok"/>: a reply ends at the new position; it may have begun in an earlier call. <see cref="ParseStatus.NeedMore"/>: the bytes before the new position belong to an unfinished reply and may be forwarded. The rest, at most one partial line, must be passed again with more bytes.</summary>
+    /// <summary>
+    /// Scans from <paramref name="position"/>. <see cref="ParseStatus.Ok"/>: a reply ends at the new position; it may have begun in an earlier call.
+    /// <see cref="ParseStatus.NeedMore"/>: the bytes before the new position belong to an unfinished reply and may be forwarded. The rest, at most one partial
+    /// line, must be passed again with more bytes.
+    /// </summary>
     public ParseStatus Scan(ReadOnlySpan<byte> bytes, ref int position)
     {
         while (true)

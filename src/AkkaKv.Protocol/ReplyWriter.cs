@@ -39,7 +39,10 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// <summary>How many error replies were written since the count was last set to 0; muted ones are counted too.</summary>
     public int ErrorCount { get; set; }
 
-    /// <summary>The first word of the last error reply: <c>WRONGTYPE</c>; <c>ERR</c> where it is the only one, or longer than 30 bytes, as in Redis. Empty before the first error.</summary>
+    /// <summary>
+    /// The first word of the last error reply: <c>WRONGTYPE</c>; <c>ERR</c> where it is the only one, or longer than 30 bytes, as in Redis. Empty before the
+    /// first error.
+    /// </summary>
     public ReadOnlySpan<byte> LastErrorCode => _lastErrorCode.AsSpan(0, _lastErrorCodeLength);
 
     /// <summary><c>+OK</c>.</summary>
@@ -189,7 +192,10 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// <summary>Completes <paramref name="open"/> as a set of <paramref name="count"/> items.</summary>
     public void EndSet(in OpenAggregate open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'~', count);
 
-    /// <summary>A double: in RESP2 a bulk string. 17 significant digits as %.17g of C writes them, unless <see cref="ShortestDoubles"/> is set; infinities are <c>inf</c> and <c>-inf</c>.</summary>
+    /// <summary>
+    /// A double: in RESP2 a bulk string. 17 significant digits as %.17g of C writes them, unless <see cref="ShortestDoubles"/> is set; infinities are
+    /// <c>inf</c> and <c>-inf</c>.
+    /// </summary>
     public void Double(double value)
     {
         Span<byte> text = stackalloc byte[32];

@@ -1,8 +1,8 @@
 namespace AkkaKv.Protocol;
 
 /// <summary>
-/// What requests do to data, as far as it matters when a client library sends them again after a lost connection. The values of several requests are combined by OR: reading and overwriting together are
-/// <see cref="Unrepeatable"/>, because the second run would read what the first has written.
+/// What requests do to data, as far as it matters when a client library sends them again after a lost connection. The values of several requests are combined
+/// by OR: reading and overwriting together are <see cref="Unrepeatable"/>, because the second run would read what the first has written.
 /// </summary>
 [Flags]
 public enum RequestEffects

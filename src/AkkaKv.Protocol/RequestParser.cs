@@ -1,6 +1,9 @@
 namespace AkkaKv.Protocol;
 
-/// <summary>Parses RESP requests in a receive buffer. It is resumable: a request may arrive in any number of pieces, and no complete argument is parsed twice. It never allocates for an announced length, and in steady state not at all.</summary>
+/// <summary>
+/// Parses RESP requests in a receive buffer. It is resumable: a request may arrive in any number of pieces, and no complete argument is parsed twice. It never
+/// allocates for an announced length, and in steady state not at all.
+/// </summary>
 /// <remarks>
 /// Errors and limits are those of processMultibulkBuffer and processInlineBuffer in Redis 7.0's networking.c.
 /// </remarks>
@@ -31,7 +34,10 @@ public sealed class RequestParser
     /// <summary>After <see cref="ParseStatus.Error"/>: the error's text as the client must read it, without the leading '-' or line end.</summary>
     public string ErrorMessage { get; private set; } = "";
 
-    /// <summary>After <see cref="ParseStatus.Error"/>: whether the request would be allowed after authentication. If an earlier request authenticates the client, this one must be parsed again.</summary>
+    /// <summary>
+    /// After <see cref="ParseStatus.Error"/>: whether the request would be allowed after authentication. If an earlier request authenticates the client, this
+    /// one must be parsed again.
+    /// </summary>
     public bool IsErrorOfUnauthenticated { get; private set; }
 
     /// <summary>
@@ -40,7 +46,10 @@ public sealed class RequestParser
     /// </summary>
     public long BytesNeeded { get; private set; }
 
-    /// <summary>After <see cref="ParseStatus.NeedMore"/>: the length of the incomplete argument, or 0 if that is unknown or only its line end is missing. It starts at <see cref="AwaitedOffset"/> from the consumed position.</summary>
+    /// <summary>
+    /// After <see cref="ParseStatus.NeedMore"/>: the length of the incomplete argument, or 0 if that is unknown or only its line end is missing. It starts at
+    /// <see cref="AwaitedOffset"/> from the consumed position.
+    /// </summary>
     public int AwaitedLength { get; private set; }
 
     /// <summary>See <see cref="AwaitedLength"/>.</summary>
@@ -49,7 +58,10 @@ public sealed class RequestParser
     /// <summary>Whether the host may receive the awaited argument outside the buffer. This is allowed for one argument per request.</summary>
     public bool MayReceiveElsewhere => AwaitedLength > 0 && _elsewhere == 0;
 
-    /// <summary>Reports that the host has received the awaited argument and its line end at another address, where they must stay until the batch is done. Later bytes go into the buffer at <see cref="AwaitedOffset"/>. If this was the last argument, the next <see cref="Parse"/> returns the request.</summary>
+    /// <summary>
+    /// Reports that the host has received the awaited argument and its line end at another address, where they must stay until the batch is done. Later bytes
+    /// go into the buffer at <see cref="AwaitedOffset"/>. If this was the last argument, the next <see cref="Parse"/> returns the request.
+    /// </summary>
     public void ReceivedElsewhere(nint address)
     {
         AddPending(ArgumentRange.Elsewhere, AwaitedLength);

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace AkkaKv.Protocol;
 
 /// <summary>
-/// A fast path for the router: finds where a short, complete, well-formed frame ends, without recording its arguments. Anything else is left to <see cref="RequestParser"/> and
-/// <see cref="ReplyScanner"/>. It must agree with them on the end of every frame that it accepts.
+/// A fast path for the router: finds where a short, complete, well-formed frame ends, without recording its arguments. Anything else is left to
+/// <see cref="RequestParser"/> and <see cref="ReplyScanner"/>. It must agree with them on the end of every frame that it accepts.
 /// </summary>
 public static class ShortFrameScanner
 {

@@ -3,7 +3,10 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>The fast path of <see cref="RequestParser"/>: complete, well-formed requests whose numbers have at most three digits. It keeps no state and reports no errors.</summary>
+/// <summary>
+/// The fast path of <see cref="RequestParser"/>: complete, well-formed requests whose numbers have at most three digits. It keeps no state and reports no
+/// errors.
+/// </summary>
 internal static class ShortRequestParser
 {
     /// <summary>The largest count and the largest length that it accepts.</summary>

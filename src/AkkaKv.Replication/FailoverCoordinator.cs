@@ -51,7 +51,9 @@ public sealed class FailoverCoordinator
         return null;
     }
 
-    /// <summary>Checks whether a replica has caught up, or the timeout has passed. Call it after replicas have confirmed an offset, and several times a second.</summary>
+    /// <summary>
+    /// Checks whether a replica has caught up, or the timeout has passed. Call it after replicas have confirmed an offset, and several times a second.
+    /// </summary>
     /// <param name="now">The current time.</param>
     /// <param name="offset">The offset of the last byte of the stream.</param>
     /// <param name="roster">The attached replicas.</param>

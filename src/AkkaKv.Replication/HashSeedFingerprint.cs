@@ -3,7 +3,10 @@ using System.Security.Cryptography;
 
 namespace AkkaKv.Replication;
 
-/// <summary>A fingerprint by which a replica and its master compare their hash seeds without revealing them. SCAN cursors are valid only for one seed. So a replica with another seed gets a full resynchronisation, which includes the seed, even if it has the right data.</summary>
+/// <summary>
+/// A fingerprint by which a replica and its master compare their hash seeds without revealing them. SCAN cursors are valid only for one seed. So a replica with
+/// another seed gets a full resynchronisation, which includes the seed, even if it has the right data.
+/// </summary>
 public static class HashSeedFingerprint
 {
     private const int Length = 8;

@@ -1,6 +1,9 @@
 namespace AkkaKv.Replication;
 
-/// <summary>The backoff before a replica reconnects to its master. It grows with every failure, and much more after wasted full resynchronisations, because each costs the master a scan of all its data. Jitter spreads out replicas that failed together.</summary>
+/// <summary>
+/// The backoff before a replica reconnects to its master. It grows with every failure, and much more after wasted full resynchronisations, because each costs
+/// the master a scan of all its data. Jitter spreads out replicas that failed together.
+/// </summary>
 internal sealed class ReconnectBackoff(long firstMs)
 {
     /// <summary>A full resynchronisation counts as successful if the stream after it ran for at least this time.</summary>

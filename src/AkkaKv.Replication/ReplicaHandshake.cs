@@ -9,7 +9,9 @@ public sealed class ReplicaHandshake
 {
     private const int AddressLengthMax = 255;
 
-    /// <summary>The capability by which an AkkaKv master hands its role only to a replica that has caught up. Other servers ignore unknown capabilities.</summary>
+    /// <summary>
+    /// The capability by which an AkkaKv master hands its role only to a replica that has caught up. Other servers ignore unknown capabilities.
+    /// </summary>
     internal const string LosslessFailover = "lossless-failover";
 
     /// <summary>The prefix of the capability that carries an AkkaKv replica's <see cref="HashSeedFingerprint"/>.</summary>
@@ -96,7 +98,8 @@ public sealed class ReplicaHandshake
 
     /// <summary>The epoch in a line that a master has answered; 0: there is none.</summary>
     internal static long ReadEpoch(string line) =>
-        line.StartsWith('+') && line.AsSpan(1).StartsWith(EpochAnswer) && long.TryParse(line.AsSpan(1 + EpochAnswer.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var epoch)
+        line.StartsWith('+') && line.AsSpan(1).StartsWith(EpochAnswer)
+            && long.TryParse(line.AsSpan(1 + EpochAnswer.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var epoch)
             ? epoch
             : 0;
 

@@ -4,7 +4,11 @@ namespace AkkaKv.Replication;
 /// A master's list of its attached replicas, in the order of their arrival: what INFO, ROLE, WAIT and min-replicas-to-write
 /// look at. `now` is monotonic milliseconds.
 /// </summary>
-/// <remarks>A replica whose host lost power reconnects while its old connection still looks alive, so it is listed twice until the old one times out. It may have lost writes that it confirmed earlier, so only the newer entry counts. Two replicas that appear at one address (behind NAT, with nothing announced) both count again once the older one has kept confirming for <see cref="TwinAfterMs"/>.</remarks>
+/// <remarks>
+/// A replica whose host lost power reconnects while its old connection still looks alive, so it is listed twice until the old one times out. It may have lost
+/// writes that it confirmed earlier, so only the newer entry counts. Two replicas that appear at one address (behind NAT, with nothing announced) both count
+/// again once the older one has kept confirming for <see cref="TwinAfterMs"/>.
+/// </remarks>
 public sealed class ReplicaRoster
 {
     /// <summary>How long data from an older connection may still arrive after a newer one was made.</summary>
@@ -155,7 +159,10 @@ public sealed class ReplicaRoster
 
         public ReplicaState State { get; set; } = ReplicaState.WaitsForSnapshot;
 
-        /// <summary>The highest confirmed offset; -1 before the first confirmation. A replica that is still receiving its snapshot has confirmed nothing, not even offset 0, which covers the writes from before there was a backlog.</summary>
+        /// <summary>
+        /// The highest confirmed offset; -1 before the first confirmation. A replica that is still receiving its snapshot has confirmed nothing, not even
+        /// offset 0, which covers the writes from before there was a backlog.
+        /// </summary>
         public long Offset { get; set; } = -1;
 
         /// <summary>The highest offset that the replica has reported as fsynced; -1 before the first report.</summary>

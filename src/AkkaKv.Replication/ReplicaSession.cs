@@ -10,7 +10,10 @@ namespace AkkaKv.Replication;
 ///          └──Waits, Decided(full)── new ────────Decided(continue)───────────┘        any state may close
 /// </code>
 /// </summary>
-/// <remarks>After a snapshot with an end mark, the stream starts only when the replica has confirmed the snapshot, because some replicas find the mark only if nothing follows it. `now` is monotonic milliseconds.</remarks>
+/// <remarks>
+/// After a snapshot with an end mark, the stream starts only when the replica has confirmed the snapshot, because some replicas find the mark only if nothing
+/// follows it. `now` is monotonic milliseconds.
+/// </remarks>
 public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, ReplicaSettings settings)
 {
     private static readonly ReadOnlyMemory<byte> NewLine = "\n"u8.ToArray();
@@ -174,7 +177,8 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         _watchedAt = now;
         if (tick.IsOverrun)
         {
-            Close("the part of the stream that it needs is no longer kept: it fell behind by more than the output buffer limit, or the history was replaced", false, outbox);
+            Close("the part of the stream that it needs is no longer kept: it fell behind by more than the output buffer limit, or the history was replaced",
+                false, outbox);
             return;
         }
 

@@ -4,7 +4,9 @@ namespace AkkaKv.Replication;
 /// <param name="TimeoutMs">repl-timeout: a replica that is silent for this time is disconnected.</param>
 /// <param name="KeepAliveMs">How often a replica that waits for its snapshot gets a newline, so that it does not give up.</param>
 /// <param name="LagHardMax">client-output-buffer-limit replica, hard: a replica that lags by more bytes is disconnected at once. 0 for no limit.</param>
-/// <param name="LagSoftMax">client-output-buffer-limit replica, soft: a replica that lags by more bytes for <paramref name="LagSoftMs"/> is disconnected. 0 for no limit.</param>
+/// <param name="LagSoftMax">
+/// client-output-buffer-limit replica, soft: a replica that lags by more bytes for <paramref name="LagSoftMs"/> is disconnected. 0 for no limit.
+/// </param>
 /// <param name="LagSoftMs">See <paramref name="LagSoftMax"/>.</param>
 public sealed record ReplicaSettings(
     long TimeoutMs = 60_000,

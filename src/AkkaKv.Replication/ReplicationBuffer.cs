@@ -183,7 +183,10 @@ public sealed class ReplicationBuffer
         Trim();
     }
 
-    /// <summary>Drops history beyond <see cref="SizeMax"/>. Appending does this automatically. Call it periodically to also free history that a reader was holding during the last append.</summary>
+    /// <summary>
+    /// Drops history beyond <see cref="SizeMax"/>. Appending does this automatically. Call it periodically to also free history that a reader was holding
+    /// during the last append.
+    /// </summary>
     public void Trim()
     {
         while (_head is not null && _head != _tail && HistoryLength - _head.Length >= _sizeMax)
@@ -234,7 +237,8 @@ public sealed class ReplicationBuffer
         _head = block.Next;
         _blockCount--;
 
-        // A cut-off reader may not have noticed yet, and may still be sending from this block or walking to the next ones. The blocks that it can reach are not reused until it is released.
+        // A cut-off reader may not have noticed yet, and may still be sending from this block or walking to the next ones. The blocks that it can reach are not
+        // reused until it is released.
         if (_reachableCount > 0)
         {
             _reachableCount--;

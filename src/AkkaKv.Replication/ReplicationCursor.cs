@@ -1,6 +1,9 @@
 namespace AkkaKv.Replication;
 
-/// <summary>One reader's position in a <see cref="ReplicationBuffer"/>. Used by one thread at a time, which may differ from the writer's. Peeked bytes stay unchanged until the cursor advances over them.</summary>
+/// <summary>
+/// One reader's position in a <see cref="ReplicationBuffer"/>. Used by one thread at a time, which may differ from the writer's. Peeked bytes stay unchanged
+/// until the cursor advances over them.
+/// </summary>
 public sealed class ReplicationCursor
 {
     private ReplicationBlock _block;
@@ -27,7 +30,9 @@ public sealed class ReplicationCursor
     /// <summary>The maximum lag in bytes, 0 for no limit. Belongs to the writer's thread.</summary>
     public long LagMax { get; set; }
 
-    /// <summary>True once the cursor has been cut off, for example for exceeding its lag limit. Its next bytes are no longer kept, so the link must be closed.</summary>
+    /// <summary>
+    /// True once the cursor has been cut off, for example for exceeding its lag limit. Its next bytes are no longer kept, so the link must be closed.
+    /// </summary>
     public bool IsOverrun => Volatile.Read(ref _lastBlock) is not null;
 
     /// <summary>Blocks from this start on must not be written over: the reader may be looking at them.</summary>
@@ -95,7 +100,9 @@ public sealed class ReplicationCursor
         MoveToUnread();
     }
 
-    /// <summary>Moves to the position of another cursor of the same buffer. That position may be earlier, because the other cursor still retains its blocks.</summary>
+    /// <summary>
+    /// Moves to the position of another cursor of the same buffer. That position may be earlier, because the other cursor still retains its blocks.
+    /// </summary>
     public void GoTo(ReplicationCursor other)
     {
         // The other cursor's blocks stay retained during the move, so nothing between the two positions is overwritten.

@@ -1,7 +1,13 @@
 namespace AkkaKv.Replication;
 
-/// <summary>This node's replication history: its id and offset, its id from before the last promotion with the offset up to which that id is valid, and the backlog. Decides whether a PSYNC gets a partial or a full resynchronisation.</summary>
-/// <remarks>The rules are Redis's (PSYNC version 2). A node's id changes when its history diverges from the one that other nodes know. After a promotion, replicas may still resync partially up to the second offset. After a master has started or dropped its backlog, none may.</remarks>
+/// <summary>
+/// This node's replication history: its id and offset, its id from before the last promotion with the offset up to which that id is valid, and the backlog.
+/// Decides whether a PSYNC gets a partial or a full resynchronisation.
+/// </summary>
+/// <remarks>
+/// The rules are Redis's (PSYNC version 2). A node's id changes when its history diverges from the one that other nodes know. After a promotion, replicas may
+/// still resync partially up to the second offset. After a master has started or dropped its backlog, none may.
+/// </remarks>
 public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId id)
 {
     /// <summary>The value of <see cref="SecondOffset"/> while there is no second id.</summary>
@@ -25,7 +31,10 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     /// <summary>master_repl_offset: on a master the bytes produced, on a replica the bytes applied.</summary>
     public long Offset => Buffer.EndOffset;
 
-    /// <summary>Decides between partial and full resynchronisation for a replica that has <paramref name="offset"/> bytes of <paramref name="history"/> (its PSYNC has that id and offset + 1).</summary>
+    /// <summary>
+    /// Decides between partial and full resynchronisation for a replica that has <paramref name="offset"/> bytes of <paramref name="history"/> (its PSYNC has
+    /// that id and offset + 1).
+    /// </summary>
     public SyncDecision Decide(ReplicationId history, long offset)
     {
         if (history.IsNone)
@@ -65,14 +74,19 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         Buffer.Start(Offset);
     }
 
-    /// <summary>Drops the backlog of a master that has had no replica for repl-backlog-ttl. The id changes, so that no replica resyncs partially across the gap.</summary>
+    /// <summary>
+    /// Drops the backlog of a master that has had no replica for repl-backlog-ttl. The id changes, so that no replica resyncs partially across the gap.
+    /// </summary>
     public void StopBacklog(ReplicationId fresh)
     {
         Rename(fresh);
         Buffer.Stop(Offset);
     }
 
-    /// <summary>Continues the history under a new id, as when a replica is promoted. Replicas with the old id may resync partially up to the current offset. Also used when a master takes a new id without a break in its history.</summary>
+    /// <summary>
+    /// Continues the history under a new id, as when a replica is promoted. Replicas with the old id may resync partially up to the current offset. Also used
+    /// when a master takes a new id without a break in its history.
+    /// </summary>
     public void Promote(ReplicationId fresh)
     {
         SecondId = Id;
@@ -81,7 +95,11 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         _isIdSecret = true;
     }
 
-    /// <summary>Prepares to follow a master, and keeps a backlog for a later promotion. The id and offset stay as the position to resync from, with one exception: a promotion that no other node has seen and that has written nothing is undone. So a crashed master that restarts from its file and becomes a replica can resync partially, because its log is a prefix of its successor's.</summary>
+    /// <summary>
+    /// Prepares to follow a master, and keeps a backlog for a later promotion. The id and offset stay as the position to resync from, with one exception: a
+    /// promotion that no other node has seen and that has written nothing is undone. So a crashed master that restarts from its file and becomes a replica can
+    /// resync partially, because its log is a prefix of its successor's.
+    /// </summary>
     public void Follow()
     {
         if (_isIdSecret && !SecondId.IsNone && Offset + 1 == SecondOffset)
@@ -102,7 +120,10 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         Buffer.Start(offset);
     }
 
-    /// <summary>The master has accepted a partial resynchronisation under <paramref name="masterId"/>. Returns true if the id has changed: this node's replicas must then be disconnected, so that they learn it.</summary>
+    /// <summary>
+    /// The master has accepted a partial resynchronisation under <paramref name="masterId"/>. Returns true if the id has changed: this node's replicas must
+    /// then be disconnected, so that they learn it.
+    /// </summary>
     public bool AdoptContinue(ReplicationId masterId)
     {
         Follow();

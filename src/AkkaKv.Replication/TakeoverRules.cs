@@ -1,6 +1,9 @@
 namespace AkkaKv.Replication;
 
-/// <summary>Decides whether a replica accepts the role that its master hands over (PSYNC … FAILOVER). A Redis replica accepts whatever data it has. Ours checks its offset if the master is an AkkaKv node and FORCE was not given, because a restart from an older file may have lost writes that it had confirmed.</summary>
+/// <summary>
+/// Decides whether a replica accepts the role that its master hands over (PSYNC … FAILOVER). A Redis replica accepts whatever data it has. Ours checks its
+/// offset if the master is an AkkaKv node and FORCE was not given, because a restart from an older file may have lost writes that it had confirmed.
+/// </summary>
 public static class TakeoverRules
 {
     /// <summary>The error to send the master if the replica refuses; null if it takes over.</summary>

@@ -8,7 +8,10 @@ namespace AkkaKv.Replication;
 /// <summary>The requests of a replica to its master, and the order in which their answers come.</summary>
 internal sealed class UpstreamHandshake(UpstreamSettings settings)
 {
-    /// <summary>The Valkey version to announce, whose RDB format (80) we read. Without it Valkey writes format 11, and aborts the snapshot at the first hash field that expires. Other masters answer with an error.</summary>
+    /// <summary>
+    /// The Valkey version to announce, whose RDB format (80) we read. Without it Valkey writes format 11, and aborts the snapshot at the first hash field that
+    /// expires. Other masters answer with an error.
+    /// </summary>
     private const string ValkeyVersion = "9.0.0";
 
     private readonly Queue<string> _awaited = new();
@@ -66,7 +69,10 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         return request == "AUTH" && line.StartsWith('-') && --_loginsNotRefused == 0 ? $"Unable to AUTH to MASTER: {line}" : null;
     }
 
-    /// <summary>Builds the PSYNC that resumes after <paramref name="offset"/>, or asks for a full resynchronisation if there is no id. With a failover it also asks the other node to take over.</summary>
+    /// <summary>
+    /// Builds the PSYNC that resumes after <paramref name="offset"/>, or asks for a full resynchronisation if there is no id. With a failover it also asks the
+    /// other node to take over.
+    /// </summary>
     public static ReadOnlyMemory<byte> Psync(ReplicationId id, long offset, bool isFailover)
     {
         if (isFailover)
@@ -77,7 +83,9 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         return id.IsNone ? Encode("PSYNC", "?", "-1") : Encode("PSYNC", id.ToString(), $"{offset + 1}");
     }
 
-    /// <summary>Builds the REPLCONF ACK for the applied <paramref name="offset"/>, with the <paramref name="fsyncedOffset"/> if there is an append-only file.</summary>
+    /// <summary>
+    /// Builds the REPLCONF ACK for the applied <paramref name="offset"/>, with the <paramref name="fsyncedOffset"/> if there is an append-only file.
+    /// </summary>
     public ReadOnlyMemory<byte> Ack(long offset, long? fsyncedOffset = null)
     {
         _ack.ResetWrittenCount();

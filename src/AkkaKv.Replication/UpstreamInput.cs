@@ -61,7 +61,9 @@ public abstract record UpstreamInput
     /// <summary>The stream contained REPLCONF GETACK after this offset.</summary>
     public sealed record AckRequested(long Offset) : UpstreamInput;
 
-    /// <summary>A setting that made the link fail may have changed. The next attempt begins at once, and replaces one whose handshake is not complete.</summary>
+    /// <summary>
+    /// A setting that made the link fail may have changed. The next attempt begins at once, and replaces one whose handshake is not complete.
+    /// </summary>
     public sealed record TryAgain : UpstreamInput
     {
         public static readonly TryAgain Instance = new();

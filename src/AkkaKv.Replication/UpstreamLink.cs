@@ -269,7 +269,10 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
     }
 
-    /// <summary>A target that has taken over answers like any master. If that answer was lost, it refuses the repeated request because it is a master now. Taking the role back then, as Redis does, would leave two masters.</summary>
+    /// <summary>
+    /// A target that has taken over answers like any master. If that answer was lost, it refuses the repeated request because it is a master now. Taking the
+    /// role back then, as Redis does, would leave two masters.
+    /// </summary>
     private void AnswerFailover(string line, List<UpstreamEffect> outbox)
     {
         var accepted = line.StartsWith("+FULLRESYNC", StringComparison.Ordinal) || line.StartsWith("+CONTINUE", StringComparison.Ordinal)
@@ -400,7 +403,8 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         if (!_hasMetUnsupported)
         {
             outbox.Add(new UpstreamEffect.Announce(
-                $"The master's data cannot be loaded ({reason}). This node keeps its own data and tries again every few minutes. Delete such keys on the master, then repeat REPLICAOF to try at once",
+                $"The master's data cannot be loaded ({reason}). This node keeps its own data and tries again every few minutes. "
+                    + $"Delete such keys on the master, then repeat REPLICAOF to try at once",
                 IsWarning: true));
         }
 

@@ -13,7 +13,9 @@ namespace AkkaKv.Replication;
 /// <param name="TimeoutMs">repl-timeout: a master that is silent for this time, in any state, is considered dead.</param>
 /// <param name="RetryMinMs">Pause before the first new attempt after a failure; doubles with each.</param>
 /// <param name="RetryMaxMs">Longest pause between attempts. Redis's fixed pause is one second.</param>
-/// <param name="RetrySpread">Jitter: the fraction, 0 to 1, by which all pauses are extended. Each replica picks it at random, so that a master's replicas do not reconnect together.</param>
+/// <param name="RetrySpread">
+/// Jitter: the fraction, 0 to 1, by which all pauses are extended. Each replica picks it at random, so that a master's replicas do not reconnect together.
+/// </param>
 /// <param name="Takeover">Whether the other node is asked to take over (PSYNC … FAILOVER), until it has answered once.</param>
 /// <param name="AckPeriodMs">How often the applied offset is confirmed without being asked.</param>
 public sealed record UpstreamSettings(
@@ -31,7 +33,9 @@ public sealed record UpstreamSettings(
     TakeoverRequest Takeover = TakeoverRequest.None,
     long AckPeriodMs = 1_000)
 {
-    /// <summary>The <see cref="HashSeedFingerprint"/> of this node's data. If empty, a partial resynchronisation is allowed whatever the master's seed is.</summary>
+    /// <summary>
+    /// The <see cref="HashSeedFingerprint"/> of this node's data. If empty, a partial resynchronisation is allowed whatever the master's seed is.
+    /// </summary>
     public string HashSeedMark { get; init; } = "";
 
     /// <summary>The shard that this node belongs to, in a cluster of several; else empty.</summary>
@@ -44,7 +48,8 @@ public sealed record UpstreamSettings(
     public string PreviousPassword { get; init; } = "";
 
     /// <summary>A copy of the settings with another login.</summary>
-    public UpstreamSettings With(Credentials login) => this with { User = login.User, Password = login.Passwords.Current, PreviousPassword = login.Passwords.Previous };
+    public UpstreamSettings With(Credentials login) =>
+        this with { User = login.User, Password = login.Passwords.Current, PreviousPassword = login.Passwords.Previous };
 
     /// <summary>The master's address. Overridden so that the password is never printed.</summary>
     public override string ToString() => $"{Host}:{Port}";

@@ -1,6 +1,9 @@
 namespace AkkaKv.Routing;
 
-/// <summary>Chooses a router's master from the sentinels' reports, which each sends about once a second. The newest configuration wins. If no sentinel has reported it for a while, an older one is accepted, because sentinels that lost their state restart at epoch 0.</summary>
+/// <summary>
+/// Chooses a router's master from the sentinels' reports, which each sends about once a second. The newest configuration wins. If no sentinel has reported it
+/// for a while, an older one is accepted, because sentinels that lost their state restart at epoch 0.
+/// </summary>
 public sealed class MasterTracker
 {
     /// <summary>How long a configuration stays valid after a sentinel last reported it, in milliseconds.</summary>

@@ -17,13 +17,17 @@ internal static class RouterErrors
 {
     private static readonly byte[][] CodesOfNotExecuted =
     [
-        .. "CLUSTERDOWN CROSSSLOT EXECABORT LOADING MASTERDOWN MOVED NOPERM NOREPLICAS NOSCRIPT READONLY TRYAGAIN".Split(' ').Select(code => Encoding.ASCII.GetBytes($"-{code} ")),
+        .. "CLUSTERDOWN CROSSSLOT EXECABORT LOADING MASTERDOWN MOVED NOPERM NOREPLICAS NOSCRIPT READONLY TRYAGAIN".Split(' ')
+            .Select(code => Encoding.ASCII.GetBytes($"-{code} ")),
     ];
 
     public static RouterError UnknownOutcome { get; } =
-        new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME The connection to the master was lost before it answered; the command may or may not have been executed");
+        new(RouterErrorKind.UnknownOutcome,
+            "UNKNOWNOUTCOME The connection to the master was lost before it answered; the command may or may not have been executed");
 
-    /// <summary>The error for WAIT after a change of master. The new master would report its replicas as caught up with writes that it may never have received.</summary>
+    /// <summary>
+    /// The error for WAIT after a change of master. The new master would report its replicas as caught up with writes that it may never have received.
+    /// </summary>
     public static RouterError WaitAfterMasterChange { get; } =
         new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME The connection to the master has changed; its replicas may not have what was written before");
 
@@ -32,7 +36,8 @@ internal static class RouterErrors
 
     public static RouterError NoMaster { get; } = new(RouterErrorKind.NoMaster, "TRYAGAIN No master is reachable; the command was not executed");
 
-    public static RouterError SlotMoved { get; } = new(RouterErrorKind.SlotMoved, "TRYAGAIN The slots of these keys have just moved to another shard; nothing was executed");
+    public static RouterError SlotMoved { get; } = new(
+        RouterErrorKind.SlotMoved, "TRYAGAIN The slots of these keys have just moved to another shard; nothing was executed");
 
     public static RouterError CrossSlot { get; } = new(RouterErrorKind.CrossSlot, "CROSSSLOT Keys in request don't hash to the same slot");
 
@@ -40,7 +45,8 @@ internal static class RouterErrors
 
     public static RouterError ExecAbort { get; } = Refused("EXECABORT Transaction discarded because of previous errors.");
 
-    public static RouterError SeveralShardsInTransaction { get; } = Refused("ERR This command goes to all shards, but a transaction runs on one; send it outside the transaction");
+    public static RouterError SeveralShardsInTransaction { get; } = Refused(
+        "ERR This command goes to all shards, but a transaction runs on one; send it outside the transaction");
 
     public static RouterError NotInTransaction { get; } = Refused("ERR A router does not take this command in a transaction");
 
@@ -77,18 +83,25 @@ internal static class RouterErrors
     public static bool SaysNotUnderstood(ReadOnlySpan<byte> error) =>
         error.StartsWith("-ERR unknown "u8) || error.StartsWith("-ERR wrong number of arguments "u8) || error.StartsWith("-ERR Can't execute '"u8);
 
-    /// <summary>Whether the error has replaced the real reply. A master that loses its quorum or its disk replaces all replies that it is holding back.</summary>
-    public static bool HidesReply(ReadOnlySpan<byte> error) => error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-MISCONF The command was executed"u8);
+    /// <summary>
+    /// Whether the error has replaced the real reply. A master that loses its quorum or its disk replaces all replies that it is holding back.
+    /// </summary>
+    public static bool HidesReply(ReadOnlySpan<byte> error) =>
+        error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-MISCONF The command was executed"u8);
 
     /// <summary>Whether the slot is another shard's.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);
 
-    /// <summary>Whether a node has executed nothing because it is not the master, or not yet. Matches the error text, because a script that has written may return the same prefix.</summary>
+    /// <summary>
+    /// Whether a node has executed nothing because it is not the master, or not yet. Matches the error text, because a script that has written may return the
+    /// same prefix.
+    /// </summary>
     public static bool IsFromNonMaster(ReadOnlySpan<byte> error) =>
         error.StartsWith("-READONLY You can't write "u8) || error.StartsWith("-READONLY This master "u8) || error.StartsWith("-READONLY Can not run script "u8)
         || error.StartsWith("-UNBLOCKED force unblock"u8) || (error.StartsWith("-EXECABORT "u8) && error.IndexOf("READONLY "u8) > 0)
         || error.StartsWith("-TRYAGAIN This slot has just come "u8) || error.StartsWith("-TRYAGAIN This node has not heard "u8);
 
     /// <summary>Whether the same request may succeed in a moment.</summary>
-    public static bool IsTransient(string error) => error.Split(' ')[0] is "LOADING" or "TRYAGAIN" or "BUSY" or "READONLY" or "MASTERDOWN" or "UNKNOWNOUTCOME" or "MISCONF";
+    public static bool IsTransient(string error) =>
+        error.Split(' ')[0] is "LOADING" or "TRYAGAIN" or "BUSY" or "READONLY" or "MASTERDOWN" or "UNKNOWNOUTCOME" or "MISCONF";
 }

@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Aligns periodic work to multiples of its period. The PINGs, hellos and lease renewals of all masters then coincide, and wake a process only once. On an idle node the wake-up costs more than the work.</summary>
+/// <summary>
+/// Aligns periodic work to multiples of its period. The PINGs, hellos and lease renewals of all masters then coincide, and wake a process only once. On an idle
+/// node the wake-up costs more than the work.
+/// </summary>
 public static class AlignedPeriod
 {
     /// <summary>The next time after <paramref name="last"/>, at most one period later; milliseconds.</summary>

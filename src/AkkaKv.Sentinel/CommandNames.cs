@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The names of commands that the watched instances have renamed (Redis's rename-command). Immutable and compared by content. <see cref="ToString"/> hides the names, which are often secret.</summary>
+/// <summary>
+/// The names of commands that the watched instances have renamed (Redis's rename-command). Immutable and compared by content. <see cref="ToString"/> hides the
+/// names, which are often secret.
+/// </summary>
 public sealed class CommandNames : IEquatable<CommandNames>
 {
     private readonly SortedDictionary<string, string> _names = new(StringComparer.OrdinalIgnoreCase);

@@ -7,13 +7,19 @@ namespace AkkaKv.Sentinel;
 /// Everything one sentinel does about one master, as a state machine without sockets, threads or clock. Feed it inputs with
 /// <see cref="Step"/>, perform the effects in order, and call again at <see cref="NextDeadline"/> at the latest.
 /// </summary>
-/// <remarks>Each step does everything, unless it only records a sign of life before the next deadline: it maintains the links and runs down detection; unless in TILT, it counts the peers' down reports, advances the failover and corrects wrong roles; finally it sends any changes to the peers. Epochs are per master, not per sentinel as in Redis, so elections for different masters do not interfere.</remarks>
+/// <remarks>
+/// Each step does everything, unless it only records a sign of life before the next deadline: it maintains the links and runs down detection; unless in TILT,
+/// it counts the peers' down reports, advances the failover and corrects wrong roles; finally it sends any changes to the peers. Epochs are per master, not per
+/// sentinel as in Redis, so elections for different masters do not interfere.
+/// </remarks>
 public sealed class MasterMonitor
 {
     private const long IdleStepMs = 1_000;
     private const long BusyStepMs = 25;
 
-    /// <summary>For this long after a master goes down the monitor steps frequently, because timers drive the failover. Later only new inputs change anything.</summary>
+    /// <summary>
+    /// For this long after a master goes down the monitor steps frequently, because timers drive the failover. Later only new inputs change anything.
+    /// </summary>
     private const long BusyAfterDeathMs = 10_000;
 
     private readonly SteadyClock _clock;
@@ -169,7 +175,9 @@ public sealed class MasterMonitor
         return (State.Leader, State.LeaderEpoch);
     }
 
-    /// <summary>Whether an input can only postpone deadlines: a PONG or a repeated hello while everything is up. Most inputs of an idle cluster are of this kind.</summary>
+    /// <summary>
+    /// Whether an input can only postpone deadlines: a PONG or a repeated hello while everything is up. Most inputs of an idle cluster are of this kind.
+    /// </summary>
     private bool IsSignOfLifeOnly(SentinelInput input) => !Failover.IsRunning && State.IsAllUp && input switch
     {
         ReplyArrived { Tag: CommandTag.Ping, Text: "PONG" } => true,
@@ -291,7 +299,8 @@ public sealed class MasterMonitor
                 }
 
                 State.MasterEpoch = DataLossPlan.Accept(State);
-                State.Outbox.Add(new WriteLog(EventLevel.Warning, $"A user accepts that '{Name}' may lose acknowledged writes: the next master need not have them all"));
+                State.Outbox.Add(
+                    new WriteLog(EventLevel.Warning, $"A user accepts that '{Name}' may lose acknowledged writes: the next master need not have them all"));
                 State.Persist();
                 break;
             case SettingsChanged changed:
@@ -424,7 +433,8 @@ public sealed class MasterMonitor
 
     private long ComputeDeadline()
     {
-        var isBusy = Failover.IsRunning || (State.Master.IsObjectivelyDown && State.Replicas.Count > 0 && State.Now - State.Master.ObjectivelyDownSince < BusyAfterDeathMs);
+        var isBusy = Failover.IsRunning
+            || (State.Master.IsObjectivelyDown && State.Replicas.Count > 0 && State.Now - State.Master.ObjectivelyDownSince < BusyAfterDeathMs);
         var next = State.Now + (isBusy ? BusyStepMs : IdleStepMs);
         foreach (var instance in State.Instances)
         {
@@ -461,7 +471,9 @@ public sealed class MasterMonitor
         State.Outbox.Add(new SummaryChanged(summary));
     }
 
-    /// <summary>The addresses of the non-master instances that match the predicate. Returns the previous set if it is unchanged, because this runs at every step.</summary>
+    /// <summary>
+    /// The addresses of the non-master instances that match the predicate. Returns the previous set if it is unchanged, because this runs at every step.
+    /// </summary>
     private AddressSet AddressesWhere(AddressSet? last, Predicate<WatchedInstance> isOne)
     {
         last ??= AddressSet.Empty;
@@ -515,7 +527,9 @@ public sealed class MasterMonitor
         State.Persist();
     }
 
-    /// <summary>SENTINEL FORGET: removes a replica that this sentinel also sees down, or that has moved to another shard. Any other would only be rediscovered.</summary>
+    /// <summary>
+    /// SENTINEL FORGET: removes a replica that this sentinel also sees down, or that has moved to another shard. Any other would only be rediscovered.
+    /// </summary>
     private void Forget(HostPort address, bool isElsewhere)
     {
         if (State.FindReplica(address) is not { } replica || (!replica.IsDown && !isElsewhere) || replica == Failover.Promoted)

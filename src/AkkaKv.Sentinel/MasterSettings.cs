@@ -60,12 +60,18 @@ public sealed record MasterSettings
     /// </summary>
     public long MasterRebootDownAfterMs { get; init; }
 
-    /// <summary>How long, in milliseconds, a node may send busy notices for one operation instead of answering PING. After that it counts as stuck, and its silence counts. Redis servers send no such notices.</summary>
+    /// <summary>
+    /// How long, in milliseconds, a node may send busy notices for one operation instead of answering PING. After that it counts as stuck, and its silence
+    /// counts. Redis servers send no such notices.
+    /// </summary>
     public long StuckAfterMs { get; init; } = StuckAfterDefaultMs;
 
     /// <summary>The names of renamed commands at the instances.</summary>
     public CommandNames CommandNames { get; init; } = CommandNames.Usual;
 
-    /// <summary>Whether a broken link with a refused reconnection marks the instance down at once, without waiting for <see cref="DownAfterMs"/>. The process is gone, so waiting would only prolong the outage.</summary>
+    /// <summary>
+    /// Whether a broken link with a refused reconnection marks the instance down at once, without waiting for <see cref="DownAfterMs"/>. The process is gone,
+    /// so waiting would only prolong the outage.
+    /// </summary>
     public bool TrustHardEvidence { get; init; } = true;
 }

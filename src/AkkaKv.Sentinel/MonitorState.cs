@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The state that the parts of one <see cref="MasterMonitor"/> share: the watched instances, epochs and votes, and the time and outbox of the current step. It has only data and small helpers; the rules are in the parts.</summary>
+/// <summary>
+/// The state that the parts of one <see cref="MasterMonitor"/> share: the watched instances, epochs and votes, and the time and outbox of the current step. It
+/// has only data and small helpers; the rules are in the parts.
+/// </summary>
 internal sealed class MonitorState
 {
     private const int TimelinesMax = 32;

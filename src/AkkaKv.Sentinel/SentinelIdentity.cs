@@ -20,7 +20,8 @@ public sealed record SentinelIdentity(string Id, HostPort Address)
     public string ClusterId { get; init; } = "";
 
     /// <summary>
-    /// The name of the connection on which it gives orders to a data node. The name carries the cluster's id, because every server and every ACL for sentinels allows CLIENT SETNAME.
+    /// The name of the connection on which it gives orders to a data node. The name carries the cluster's id, because every server and every ACL for sentinels
+    /// allows CLIENT SETNAME.
     /// </summary>
     public string OrderConnectionName => ConnectionName(ClusterId.Length > 0 ? $"{ClusterId}-cmd" : "cmd");
 

@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>All timeouts and periods of the sentinel, in milliseconds. Those that Redis Sentinel also has use its names in SENTINEL DEBUG; the defaults differ only where we use events and Redis polls.</summary>
+/// <summary>
+/// All timeouts and periods of the sentinel, in milliseconds. Those that Redis Sentinel also has use its names in SENTINEL DEBUG; the defaults differ only
+/// where we use events and Redis polls.
+/// </summary>
 public sealed record SentinelTimings
 {
     /// <summary>The normal interval between INFO requests to an instance.</summary>
@@ -63,7 +66,9 @@ public sealed record SentinelTimings
     /// <summary>The interval at which a vote request is repeated.</summary>
     public long VoteRequestPeriodMs { get; init; } = 100;
 
-    /// <summary>Longest pause between failed failovers while nothing changes, in multiples of failover-timeout. Redis waits that long after the first failure.</summary>
+    /// <summary>
+    /// Longest pause between failed failovers while nothing changes, in multiples of failover-timeout. Redis waits that long after the first failure.
+    /// </summary>
     public long FutilePauseFactor { get; init; } = 2;
 
     /// <summary>How long a master whose script was killed is given to answer, before it is replaced.</summary>
@@ -90,7 +95,9 @@ public sealed record SentinelTimings
     /// <summary>Pause after a failover that found no replica to promote, unless one appears earlier.</summary>
     public long NoReplicaPauseMs { get; init; } = 10_000;
 
-    /// <summary>Shortest lease of a master. Within the limits, a lease is four fifths of down-after-milliseconds, so that no failover waits for it to expire.</summary>
+    /// <summary>
+    /// Shortest lease of a master. Within the limits, a lease is four fifths of down-after-milliseconds, so that no failover waits for it to expire.
+    /// </summary>
     public long LeaseMinMs { get; init; } = 250;
 
     /// <summary>Longest lease of a master.</summary>
@@ -102,7 +109,9 @@ public sealed record SentinelTimings
     /// <summary>How long a sentinel that lost its state withholds votes, unless it hears from every voter sooner.</summary>
     public long LostMemoryGraceMs { get; init; } = 10_000;
 
-    /// <summary>How many epochs a sentinel that lost its state skips if it has not heard from every voter. It may have voted in epochs that only they know.</summary>
+    /// <summary>
+    /// How many epochs a sentinel that lost its state skips if it has not heard from every voter. It may have voted in epochs that only they know.
+    /// </summary>
     public long LostMemoryEpochs { get; init; } = 1_000;
 
     /// <summary>Longest run of a user's script.</summary>

@@ -7,7 +7,10 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.Server;
 
-/// <summary>Implements <c>daemonize yes</c>. A .NET process cannot fork, so the server is started again as a session leader without a terminal, and this process exits when that one is ready.</summary>
+/// <summary>
+/// Implements <c>daemonize yes</c>. A .NET process cannot fork, so the server is started again as a session leader without a terminal, and this process exits
+/// when that one is ready.
+/// </summary>
 internal static partial class Daemon
 {
     private const string Variable = "AKKAKVDAEMON";

@@ -3,7 +3,9 @@ namespace AkkaKv.Server;
 /// <summary>The name by which this process was called, which may be that of a link to the executable.</summary>
 internal static class ProgramName
 {
-    /// <summary>The first word of the command line. It is read from /proc, because .NET reports the executable's real name even if it was called through a link.</summary>
+    /// <summary>
+    /// The first word of the command line. It is read from /proc, because .NET reports the executable's real name even if it was called through a link.
+    /// </summary>
     public static string Current { get; } = Find();
 
     private static string Find()

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace AkkaKv.Server;
 
-/// <summary>Configures .NET's sockets to run completions inline, on few threads. The runtime reads both from the environment when the first socket is used, so they must be set before that. Values that the user has set are kept.</summary>
+/// <summary>
+/// Configures .NET's sockets to run completions inline, on few threads. The runtime reads both from the environment when the first socket is used, so they must
+/// be set before that. Values that the user has set are kept.
+/// </summary>
 internal static class SocketTuning
 {
     /// <summary>Socket events are dispatched on one thread for this many processors: the keyspace runs on those threads and uses one at a time.</summary>

@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Server;
 
-/// <summary>Turns SIGTERM, SIGINT (Ctrl-C), SIGQUIT and SIGHUP into cancelled tokens. The first signal requests a stop; if that is refused, the second one forces it. Any other signal gets the system's default action.</summary>
+/// <summary>
+/// Turns SIGTERM, SIGINT (Ctrl-C), SIGQUIT and SIGHUP into cancelled tokens. The first signal requests a stop; if that is refused, the second one forces it.
+/// Any other signal gets the system's default action.
+/// </summary>
 internal sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();

@@ -3,7 +3,10 @@ using System.Text;
 
 namespace AkkaKv.Server;
 
-/// <summary>Reports the process's state to systemd, for units with <c>Type=notify</c>, whose environment names a socket. Errors are ignored, because there need not be a listener.</summary>
+/// <summary>
+/// Reports the process's state to systemd, for units with <c>Type=notify</c>, whose environment names a socket. Errors are ignored, because there need not be a
+/// listener.
+/// </summary>
 internal static class SystemdNotifier
 {
     /// <summary>The node has loaded its data and serves clients.</summary>

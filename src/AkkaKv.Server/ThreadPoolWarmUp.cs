@@ -1,9 +1,15 @@
 namespace AkkaKv.Server;
 
-/// <summary>Starts threads in advance. .NET ends the process if it cannot start a thread that it needs, for lack of two free descriptors or because of a process limit. So a node starts the threads that it is likely to need before it has data to lose.</summary>
+/// <summary>
+/// Starts threads in advance. .NET ends the process if it cannot start a thread that it needs, for lack of two free descriptors or because of a process limit.
+/// So a node starts the threads that it is likely to need before it has data to lose.
+/// </summary>
 internal static class ThreadPoolWarmUp
 {
-    /// <summary>Extra pool threads beyond the processor count. The pool adds threads to test whether throughput grows, and runs the work if <see cref="Platform.SystemWorkers.RunLong"/> cannot start a thread.</summary>
+    /// <summary>
+    /// Extra pool threads beyond the processor count. The pool adds threads to test whether throughput grows, and runs the work if
+    /// <see cref="Platform.SystemWorkers.RunLong"/> cannot start a thread.
+    /// </summary>
     private const int Spare = 6;
 
     /// <summary>The number of idle threads that the project file tells the runtime to keep alive.</summary>

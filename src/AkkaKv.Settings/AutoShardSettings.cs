@@ -1,6 +1,8 @@
 namespace AkkaKv.Settings;
 
-/// <summary>The settings of automatic sharding (<c>akkakv.shards = ["*"]</c>): the sentinels form shards from the available data nodes, and assign each node to one.</summary>
+/// <summary>
+/// The settings of automatic sharding (<c>akkakv.shards = ["*"]</c>): the sentinels form shards from the available data nodes, and assign each node to one.
+/// </summary>
 /// <param name="NodesPerShard">The number of data nodes in a shard.</param>
 /// <param name="LeaveTimeout">How long a stopping data node waits until other nodes have the data that only its shard has; zero: it stops at once.</param>
 public sealed record AutoShardSettings(int NodesPerShard, TimeSpan LeaveTimeout)
@@ -28,7 +30,8 @@ public sealed record AutoShardSettings(int NodesPerShard, TimeSpan LeaveTimeout)
         DeclaredShard.CheckVoters(settings, reader);
         if (!settings.Cluster.Enabled)
         {
-            reader.Report(DeclaredShard.At, "expected nothing, because without akkakv.cluster.port this process has no sentinels that could assign it to a shard");
+            reader.Report(
+                DeclaredShard.At, "expected nothing, because without akkakv.cluster.port this process has no sentinels that could assign it to a shard");
         }
 
         QuorumSettings quorum = settings.Replication.Quorum;
@@ -39,7 +42,8 @@ public sealed record AutoShardSettings(int NodesPerShard, TimeSpan LeaveTimeout)
 
         if (quorum.IsOn)
         {
-            reader.Report("akkakv.replication.quorum.nodes", $"expected [\"*\"] or nothing, because {DeclaredShard.At} lets the sentinels choose a shard's nodes");
+            reader.Report(
+                "akkakv.replication.quorum.nodes", $"expected [\"*\"] or nothing, because {DeclaredShard.At} lets the sentinels choose a shard's nodes");
         }
 
         if (quorum.IsWholeShard && NodesPerShard < quorum.NodesMin)

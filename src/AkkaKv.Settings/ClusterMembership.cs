@@ -6,11 +6,15 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Settings;
 
-/// <summary>A data node's membership in a cluster created by <c>redis-cli --cluster create</c>. As in Redis, it is stored in the <c>cluster-config-file</c>.</summary>
+/// <summary>
+/// A data node's membership in a cluster created by <c>redis-cli --cluster create</c>. As in Redis, it is stored in the <c>cluster-config-file</c>.
+/// </summary>
 /// <param name="Self">This node, as the others know it.</param>
 /// <param name="BusPort">The node's cluster bus port.</param>
 /// <param name="Cluster">The cluster.</param>
-/// <param name="InitialShard">The node's shard assignment for its first start in the cluster; null: it was already applied, or the sentinels will assign one.</param>
+/// <param name="InitialShard">
+/// The node's shard assignment for its first start in the cluster; null: it was already applied, or the sentinels will assign one.
+/// </param>
 public sealed record ClusterMembership(ShardNode Self, int BusPort, BootstrappedCluster Cluster, BootstrappedShard? InitialShard)
 {
     private const string Format = "1";
@@ -51,7 +55,8 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
             var cluster = BootstrappedCluster.Parse(json.GetProperty("cluster"));
             var place = json.GetProperty("first-place").GetString();
             var self = new ShardNode(json.GetProperty("host").GetString()!, json.GetProperty("port").GetInt32());
-            return new ClusterMembership(self, json.GetProperty("bus-port").GetInt32(), cluster, cluster.Shards.FirstOrDefault(shard => shard.Name == place)) { Path = path };
+            return new ClusterMembership(self, json.GetProperty("bus-port").GetInt32(), cluster,
+                cluster.Shards.FirstOrDefault(shard => shard.Name == place)) { Path = path };
         }
         catch (Exception problem) when (problem is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
         {
@@ -65,7 +70,9 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
     public void Write(IDisk disk, string path)
     {
         // A node that joins later may be assigned to a shard that was not part of the bootstrap.
-        var cluster = InitialShard is null || Cluster.Shards.Any(shard => shard.Name == InitialShard.Name) ? Cluster : Cluster with { Shards = [.. Cluster.Shards, InitialShard] };
+        var cluster = InitialShard is null || Cluster.Shards.Any(shard => shard.Name == InitialShard.Name)
+            ? Cluster
+            : Cluster with { Shards = [.. Cluster.Shards, InitialShard] };
         var json = new JsonObject
         {
             ["format"] = Format,

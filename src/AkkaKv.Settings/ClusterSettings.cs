@@ -42,7 +42,10 @@ public sealed record ClusterSettings
     /// <summary>Whether remoting is encrypted, by the certificates of <see cref="TlsSettings"/>.</summary>
     public required bool Tls { get; init; }
 
-    /// <summary>The file in which a data node stores the cluster that <c>redis-cli --cluster create</c> has added it to; empty: its cluster is declared in the configuration.</summary>
+    /// <summary>
+    /// The file in which a data node stores the cluster that <c>redis-cli --cluster create</c> has added it to; empty: its cluster is declared in the
+    /// configuration.
+    /// </summary>
     public required string ConfigFile { get; init; }
 
     /// <summary>How often a data node checks whether it must notify the sentinels that it is too busy for PING.</summary>

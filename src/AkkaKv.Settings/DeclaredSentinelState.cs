@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>The state of a master that a Redis Sentinel has written into its sentinel.conf, for an AkkaKv sentinel that replaces it. It is used until the sentinel has state of its own for that master.</summary>
+/// <summary>
+/// The state of a master that a Redis Sentinel has written into its sentinel.conf, for an AkkaKv sentinel that replaces it. It is used until the sentinel has
+/// state of its own for that master.
+/// </summary>
 /// <param name="Sentinels">The other sentinels: id and address.</param>
 /// <param name="Replicas">The replicas.</param>
 /// <param name="ConfigEpoch">The epoch in which the master was promoted; 0 for none.</param>

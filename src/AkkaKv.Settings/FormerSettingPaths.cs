@@ -13,6 +13,7 @@ public static class FormerSettingPaths
 
     /// <summary>Moves a rewritten setting to its current path, whose default in reference.conf is the empty text rather than no value.</summary>
     internal static RewrittenSetting Resolve(RewrittenSetting setting) => Moved.TryGetValue(setting.Path, out var path)
-        ? new RewrittenSetting(path, setting.Text, setting.InsteadOf == RewrittenSettings.FingerprintOf(null) ? RewrittenSettings.FingerprintOf("") : setting.InsteadOf)
+        ? new RewrittenSetting(
+            path, setting.Text, setting.InsteadOf == RewrittenSettings.FingerprintOf(null) ? RewrittenSettings.FingerprintOf("") : setting.InsteadOf)
         : setting;
 }

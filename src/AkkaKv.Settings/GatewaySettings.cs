@@ -5,7 +5,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
-/// <summary>The RESP port and Unix socket of a data node: the addresses of <c>akkakv.gateway</c>, and its other settings that are not a single row of <see cref="Setting"/>.</summary>
+/// <summary>
+/// The RESP port and Unix socket of a data node: the addresses of <c>akkakv.gateway</c>, and its other settings that are not a single row of
+/// <see cref="Setting"/>.
+/// </summary>
 public sealed record GatewaySettings
 {
     /// <summary>Addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</summary>
@@ -62,7 +65,8 @@ public sealed record GatewaySettings
     internal static GatewaySettings Read(SettingsReader reader)
     {
         const string At = "akkakv.gateway";
-        var (unixSocket, permissions, group) = (reader.Get(Setting.UnixSocket), (UnixFileMode)reader.Get(Setting.UnixSocketPermissions), reader.Get(Setting.UnixSocketGroup));
+        var (unixSocket, permissions,
+            group) = (reader.Get(Setting.UnixSocket), (UnixFileMode)reader.Get(Setting.UnixSocketPermissions), reader.Get(Setting.UnixSocketGroup));
         reader.ReadRowsThrough(Setting.TlsPort);
         var (announceHost, announcePort) = (reader.Text($"{At}.announce-host"), reader.Port($"{At}.announce-port", allowZero: true));
         reader.ReadRowsThrough(Setting.AclFile);

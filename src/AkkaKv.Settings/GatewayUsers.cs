@@ -5,7 +5,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
-/// <summary>Reads the ACL users of a port. A data node's come from <c>akkakv.gateway.users</c> or the file <c>akkakv.gateway.acl-file</c>. Their rules are validated here, so that no node starts with invalid ones.</summary>
+/// <summary>
+/// Reads the ACL users of a port. A data node's come from <c>akkakv.gateway.users</c> or the file <c>akkakv.gateway.acl-file</c>. Their rules are validated
+/// here, so that no node starts with invalid ones.
+/// </summary>
 internal static class GatewayUsers
 {
     /// <summary>The users as lines of "user NAME rules"; each character is one byte.</summary>

@@ -34,8 +34,8 @@ public sealed record NodeSettings
     public string StateDirectory => Path.Combine(DataDir, StateFolder);
 
     /// <summary>
-    /// Where the RDB file and the append-only file are. A node without a shard has no keys, but a client can still make it save. Those files lie apart, so that its next start does not take them for
-    /// another server's data.
+    /// Where the RDB file and the append-only file are. A node without a shard has no keys, but a client can still make it save. Those files lie apart, so that
+    /// its next start does not take them for another server's data.
     /// </summary>
     public string DataFileDirectory => IsSpare || AwaitedCluster is not null ? Path.Combine(StateDirectory, "no-shard") : StateDirectory;
 
@@ -93,7 +93,9 @@ public sealed record NodeSettings
     /// <summary>The Redis parameters that have no setting of their own, by name.</summary>
     public IReadOnlyList<(string Name, string Value)> Parameters { get; init; } = [];
 
-    /// <summary>The redis.conf that this node was started with; empty: it was started as redis-server without a file; null: it has an AkkaKv configuration.</summary>
+    /// <summary>
+    /// The redis.conf that this node was started with; empty: it was started as redis-server without a file; null: it has an AkkaKv configuration.
+    /// </summary>
     public string? ConfigFile { get; init; }
 
     /// <summary>The values of parameters without an effect in AkkaKv, for CONFIG GET.</summary>
@@ -261,7 +263,8 @@ public sealed record NodeSettings
         IReadOnlyList<string> voters = settings.Sentinel.Voters;
         if (settings.FindsVoters && settings.Cluster.Enabled)
         {
-            reader.Report("akkakv.sentinel.voters", "expected names, because akkakv.cluster.port is set: only voters that are named can give a master its lease");
+            reader.Report(
+                "akkakv.sentinel.voters", "expected names, because akkakv.cluster.port is set: only voters that are named can give a master its lease");
         }
 
         if (settings.Has(RoleSet.Sentinel) && voters.Count > 0 && !settings.FindsVoters && !voters.Contains(settings.Name))
@@ -308,7 +311,8 @@ public sealed record NodeSettings
     {
         void Check(bool used, string section, string host, string announceHost)
         {
-            if (used && settings.Cluster is { Enabled: true, ConfigFile: "" } && announceHost.Length == 0 && ListenAddress.ParseAll(host) is [{ IsEveryAddress: true }, ..])
+            if (used && settings.Cluster is { Enabled: true, ConfigFile: "" } && announceHost.Length == 0
+                && ListenAddress.ParseAll(host) is [{ IsEveryAddress: true }, ..])
             {
                 reader.Report($"{section}.announce-host", $"expected the address that others connect to, because {section}.host is {host}");
             }

@@ -12,7 +12,8 @@ public static class PasswordWarnings
     {
         if (settings.Cluster.Enabled && settings.Cluster.Secret.Value.Accepted.Contains(ExampleSecret))
         {
-            yield return "akkakv.cluster.secret: the published secret of the examples is accepted, so anybody who reaches the cluster port can join. Set your own";
+            yield return "akkakv.cluster.secret: the published secret of the examples is accepted, so anybody who reaches the cluster port can join. "
+                + "Set your own";
         }
 
         var needsPassword = settings.Gateway.Password.Value.IsSet && settings.Tls.AuthClientsUser == TlsUserField.Off;
@@ -36,16 +37,19 @@ public static class PasswordWarnings
 
         if (IsSentinelOpen(settings) && (settings.Gateway.Password.Value.IsSet || masters.Any(master => master.Password.Value.IsSet)))
         {
-            yield return "The data nodes have a password, and this sentinel has none: anybody who reaches its port can order a failover. Set akkakv.sentinel.password";
+            yield return "The data nodes have a password, and this sentinel has none: anybody who reaches its port can order a failover. "
+                + "Set akkakv.sentinel.password";
         }
     }
 
-    private static bool MayReplicate(NodeSettings settings) => settings.Has(RoleSet.Data) && (settings.Cluster.Enabled || settings.Replication.ReplicaOf is not null);
+    private static bool MayReplicate(NodeSettings settings) =>
+        settings.Has(RoleSet.Data) && (settings.Cluster.Enabled || settings.Replication.ReplicaOf is not null);
 
     private static bool IsSentinelOpen(NodeSettings settings)
     {
         var sentinel = settings.Sentinel;
-        if (sentinel.Password.Value.IsSet || sentinel.UserPasswords.ContainsKey("default") || (sentinel is { Port: 0, TlsPort: not 0 } && settings.Tls.AuthClients == TlsClientAuth.Yes))
+        if (sentinel.Password.Value.IsSet || sentinel.UserPasswords.ContainsKey("default")
+            || (sentinel is { Port: 0, TlsPort: not 0 } && settings.Tls.AuthClients == TlsClientAuth.Yes))
         {
             return false;
         }

@@ -42,7 +42,9 @@ public sealed record QuorumSettings
         ReplyTimeout = reader.Get(Setting.QuorumReplyTimeout),
     };
 
-    /// <summary>Validates the settings of a quorum member. A node that was removed from the list while it ran may start again, so that it can be added back.</summary>
+    /// <summary>
+    /// Validates the settings of a quorum member. A node that was removed from the list while it ran may start again, so that it can be added back.
+    /// </summary>
     internal void Check(NodeSettings settings, SettingsReader reader)
     {
         if (!IsOn || !settings.Has(RoleSet.Data))
@@ -53,7 +55,8 @@ public sealed record QuorumSettings
         var self = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort);
         if (!settings.Cluster.Enabled || !settings.Replication.Fencing)
         {
-            reader.Report($"{At}.nodes", "expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing a master cannot know whether it was replaced");
+            reader.Report($"{At}.nodes",
+                "expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing a master cannot know whether it was replaced");
         }
         else if (!Nodes.Contains(self) && !reader.IsRewritten($"{At}.nodes"))
         {
@@ -65,7 +68,10 @@ public sealed record QuorumSettings
         }
         else if (Nodes.Count < NodesMin)
         {
-            reader.Report($"{At}.nodes", string.Create(CultureInfo.InvariantCulture, $"expected at least {NodesMin} data nodes, found {Nodes.Count}: with two, everything stops while one is away. {At}.min-nodes = {Nodes.Count} allows that"));
+            reader.Report(
+                $"{At}.nodes",
+                string.Create(CultureInfo.InvariantCulture, $"expected at least {NodesMin} data nodes, found {Nodes.Count}: "
+                    + $"with two, everything stops while one is away. {At}.min-nodes = {Nodes.Count} allows that"));
         }
     }
 }

@@ -3,7 +3,8 @@ using AkkaKv.Commands.Parameters;
 namespace AkkaKv.Settings;
 
 /// <summary>
-/// Redis's parameters as HOCON settings: at the path that their row names, or else in <c>akkakv.parameters</c>. CONFIG REWRITE and the translation of a redis.conf use it.
+/// Redis's parameters as HOCON settings: at the path that their row names, or else in <c>akkakv.parameters</c>. CONFIG REWRITE and the translation of a
+/// redis.conf use it.
 /// </summary>
 public static class RedisParameters
 {

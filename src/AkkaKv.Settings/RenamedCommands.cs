@@ -3,7 +3,10 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Settings;
 
-/// <summary>Redis's <c>rename-command</c> as a list of <c>COMMAND=NAME</c>; an empty name disables the command. As in redis.conf, items apply in order, so two commands can swap names.</summary>
+/// <summary>
+/// Redis's <c>rename-command</c> as a list of <c>COMMAND=NAME</c>; an empty name disables the command. As in redis.conf, items apply in order, so two commands
+/// can swap names.
+/// </summary>
 internal static class RenamedCommands
 {
     /// <summary>Returns the command table with the new names. Errors leave those names out, because they may be secrets.</summary>
@@ -50,6 +53,8 @@ internal static class RenamedCommands
             return "is the name of another command";
         }
 
-        return NodeHandshakeCommands.IsReserved(name) && !row.Name.Equals(name, StringComparison.OrdinalIgnoreCase) ? "is reserved, because other nodes still call another command by it" : null;
+        return NodeHandshakeCommands.IsReserved(name) && !row.Name.Equals(name, StringComparison.OrdinalIgnoreCase)
+            ? "is reserved, because other nodes still call another command by it"
+            : null;
     }
 }

@@ -5,7 +5,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>A data node's replication role: the part of <c>akkakv.replication</c> that depends on its shard. The other settings are rows of <see cref="Setting"/>.</summary>
+/// <summary>
+/// A data node's replication role: the part of <c>akkakv.replication</c> that depends on its shard. The other settings are rows of <see cref="Setting"/>.
+/// </summary>
 public sealed record ReplicationSettings
 {
     /// <summary>The master to replicate at start; null: start as a master.</summary>
@@ -26,7 +28,9 @@ public sealed record ReplicationSettings
     /// <summary>The quorum that replies wait for.</summary>
     public QuorumSettings Quorum { get; init; } = QuorumSettings.None;
 
-    /// <summary>These settings for a node of a shard. By default it replicates the shard's first node, and a quorum of "*" becomes all of the shard's nodes.</summary>
+    /// <summary>
+    /// These settings for a node of a shard. By default it replicates the shard's first node, and a quorum of "*" becomes all of the shard's nodes.
+    /// </summary>
     internal ReplicationSettings ForShard(DeclaredShard shard, HostPort self) => this with
     {
         MasterName = shard.Name,
@@ -63,7 +67,8 @@ public sealed record ReplicationSettings
         string source = values.Get(Setting.SourceAddress);
         if (values.Get(Setting.ReplTimeout) <= values.Get(Setting.ReplPingPeriod))
         {
-            yield return "akkakv.replication.timeout (repl-timeout) is not more than ping-period (repl-ping-replica-period): every idle replication link will time out";
+            yield return "akkakv.replication.timeout (repl-timeout) is not more than ping-period (repl-ping-replica-period): "
+                + "every idle replication link will time out";
         }
 
         if (source.Length > 0 && !IPAddress.TryParse(source, out _))

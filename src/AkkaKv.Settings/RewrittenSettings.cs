@@ -12,7 +12,10 @@ namespace AkkaKv.Settings;
 /// <param name="InsteadOf">The <see cref="RewrittenSettings.FingerprintOf"/> of the configured value at the time of the rewrite.</param>
 public sealed record RewrittenSetting(string Path, string? Text, string InsteadOf);
 
-/// <summary>The settings saved by CONFIG REWRITE, in a file in the node's own directory, because the configuration itself is never written. At a start each overrides the configuration, unless the operator has changed the configured value since.</summary>
+/// <summary>
+/// The settings saved by CONFIG REWRITE, in a file in the node's own directory, because the configuration itself is never written. At a start each overrides
+/// the configuration, unless the operator has changed the configured value since.
+/// </summary>
 public sealed class RewrittenSettings(IDisk disk, string directory)
 {
     private readonly StateFile _file = new(disk, directory, "settings.json");

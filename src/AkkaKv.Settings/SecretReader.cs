@@ -2,7 +2,9 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
-/// <summary>Reads secret settings, each from <c>PATH</c> or from the file in <c>PATH-file</c>. All readers of one path share one <see cref="RotatingSecret"/>.</summary>
+/// <summary>
+/// Reads secret settings, each from <c>PATH</c> or from the file in <c>PATH-file</c>. All readers of one path share one <see cref="RotatingSecret"/>.
+/// </summary>
 internal sealed class SecretReader(SettingsReader reader)
 {
     private readonly Dictionary<string, RotatingSecret> _secrets = new(StringComparer.Ordinal);

@@ -65,7 +65,10 @@ public sealed record SentinelSettings
     /// <summary>Clients may not change the paths of scripts.</summary>
     public required bool DenyScriptsReconfig { get; init; }
 
-    /// <summary>The names of all sentinels that may vote, including this one, and the ids of voting Redis Sentinels. Empty: this one alone, or, without a cluster, every sentinel that watches the same master.</summary>
+    /// <summary>
+    /// The names of all sentinels that may vote, including this one, and the ids of voting Redis Sentinels. Empty: this one alone, or, without a cluster, every
+    /// sentinel that watches the same master.
+    /// </summary>
     public required IReadOnlyList<string> Voters { get; init; }
 
     /// <summary>This sentinel's id at its very first start, where ids do not follow from names; empty: a random one.</summary>
@@ -115,17 +118,26 @@ public sealed record SentinelSettings
         };
     }
 
-    /// <summary>These settings with the shards' masters added. A master that is also declared explicitly is watched once, with its declared settings and under the shard's name.</summary>
+    /// <summary>
+    /// These settings with the shards' masters added. A master that is also declared explicitly is watched once, with its declared settings and under the
+    /// shard's name.
+    /// </summary>
     internal SentinelSettings Watching(IReadOnlyList<DeclaredShard> shards) => this with
     {
         Masters =
         [
             .. Masters.Where(master => !shards.Any(shard => IsOf(shard, master))),
-            .. shards.Select(shard => (Masters.FirstOrDefault(master => IsOf(shard, master)) ?? MasterDefaults) with { Name = shard.Name, Host = shard.Nodes[0].Host, Port = shard.Nodes[0].Port }),
+            .. shards.Select(shard => (Masters.FirstOrDefault(master => IsOf(shard, master)) ?? MasterDefaults) with
+            {
+                Name = shard.Name,
+                Host = shard.Nodes[0].Host,
+                Port = shard.Nodes[0].Port,
+            }),
         ],
     };
 
-    private static bool IsOf(DeclaredShard shard, WatchedMasterSettings master) => master.Name == shard.Name || shard.Nodes.Contains(new HostPort(master.Host, master.Port));
+    private static bool IsOf(DeclaredShard shard, WatchedMasterSettings master) =>
+        master.Name == shard.Name || shard.Nodes.Contains(new HostPort(master.Host, master.Port));
 
     private static string ReadId(SettingsReader reader, string path)
     {
@@ -212,7 +224,9 @@ public sealed record WatchedMasterSettings
             RenameCommands = Renamed(reader, $"{at}.rename-commands", Default("rename-commands")),
             Known = DeclaredSentinelState.Read(reader, at, defaults),
             User = reader.Text($"{at}.user", Default("user")),
-            Password = defaults is null ? reader.Secrets.Read($"{at}.password") : reader.Secrets.ReadOptional($"{at}.password") ?? reader.Secrets.Read($"{defaults}.password"),
+            Password = defaults is null
+                ? reader.Secrets.Read($"{at}.password")
+                : reader.Secrets.ReadOptional($"{at}.password") ?? reader.Secrets.Read($"{defaults}.password"),
         };
     }
 

@@ -1,6 +1,8 @@
 namespace AkkaKv.Settings;
 
-/// <summary>Paths of settings: names joined by dots. A name that contains a dot is quoted, as in HOCON: <c>akkakv.sentinel.masters."eu.orders".host</c>.</summary>
+/// <summary>
+/// Paths of settings: names joined by dots. A name that contains a dot is quoted, as in HOCON: <c>akkakv.sentinel.masters."eu.orders".host</c>.
+/// </summary>
 public static class SettingPath
 {
     /// <summary>Appends a name to a path.</summary>

@@ -19,7 +19,10 @@ public sealed record SettingEntry(string Text, IReadOnlyList<string>? Items = nu
 /// <param name="Message">The expected and the actual value.</param>
 public sealed record SettingsProblem(string Path, string Message);
 
-/// <summary>Reads typed values from flat settings, and collects all errors instead of stopping at the first. An invalid value is reported and replaced by a placeholder, so the caller must not use the result when there are problems. The paths that were read define which settings exist; <see cref="Unknown"/> lists the others.</summary>
+/// <summary>
+/// Reads typed values from flat settings, and collects all errors instead of stopping at the first. An invalid value is reported and replaced by a placeholder,
+/// so the caller must not use the result when there are problems. The paths that were read define which settings exist; <see cref="Unknown"/> lists the others.
+/// </summary>
 public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> entries, IDisk disk) : ISettingSource, ISettingValues
 {
     private readonly HashSet<ConfigParameter> _rowsRead = [];
@@ -121,7 +124,10 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         return text;
     }
 
-    /// <summary>Addresses to listen on, as in Redis's <c>bind</c>: a list, or a text separated by blanks or commas (variables write lists with commas). They are returned separated by single blanks.</summary>
+    /// <summary>
+    /// Addresses to listen on, as in Redis's <c>bind</c>: a list, or a text separated by blanks or commas (variables write lists with commas). They are
+    /// returned separated by single blanks.
+    /// </summary>
     public string Addresses(string path)
     {
         SettingEntry? entry = Find(path, null);
@@ -201,11 +207,14 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
             ? null
             : Read(path, null, "host:port, or nothing", static (string text, out HostPort value) => HostPort.TryParse(text, out value));
 
-    /// <summary>The master of a replica, as REPLICAOF accepts it: any host, even an unresolvable one, and any port including 0. Null if the setting is empty.</summary>
+    /// <summary>
+    /// The master of a replica, as REPLICAOF accepts it: any host, even an unresolvable one, and any port including 0. Null if the setting is empty.
+    /// </summary>
     public HostPort? Master(string path) =>
         Text(path).Length == 0
             ? null
-            : Read(path, null, "host:port, or nothing", static (string text, out HostPort value) => HostPort.TryParse(text, out value) || HostPort.TryParseMaster(text, out value));
+            : Read(path, null, "host:port, or nothing",
+                static (string text, out HostPort value) => HostPort.TryParse(text, out value) || HostPort.TryParseMaster(text, out value));
 
     /// <summary>The memory limit for all clients together: bytes, or a percentage of the data's limit.</summary>
     public ClientMemoryLimit ClientMemory(string path) =>
@@ -247,7 +256,9 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     public IReadOnlyList<HostPort> Endpoints(string path)
     {
         var endpoints = new List<HostPort>();
-        var items = Find(path, null) is { Items: null } single ? single.Text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) : List(path);
+        var items = Find(path, null) is { Items: null } single
+            ? single.Text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            : List(path);
         foreach (string item in items)
         {
             if (HostPort.TryParse(item, out HostPort endpoint))

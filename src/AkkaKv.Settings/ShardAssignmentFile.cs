@@ -15,7 +15,9 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
     /// <summary>The file's name.</summary>
     public const string Name = "place.json";
 
-    /// <summary>The directory with the files that the node had when it last lost its shard assignment. Earlier ones get a number, and none is ever deleted.</summary>
+    /// <summary>
+    /// The directory with the files that the node had when it last lost its shard assignment. Earlier ones get a number, and none is ever deleted.
+    /// </summary>
     private const string FormerName = "former";
 
     private const string BeingPutAsideName = "former.new";
@@ -45,7 +47,8 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
                 throw new FormatException($"{_file.FilePath} was written by another version");
             }
 
-            return new DeclaredShard(root.GetProperty("shard").GetString()!, [.. root.GetProperty("nodes").EnumerateArray().Select(node => Parse(node.GetString()!))]);
+            return new DeclaredShard(
+                root.GetProperty("shard").GetString()!, [.. root.GetProperty("nodes").EnumerateArray().Select(node => Parse(node.GetString()!))]);
         }
         catch (Exception problem) when (problem is JsonException or InvalidOperationException or KeyNotFoundException)
         {
@@ -87,7 +90,8 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
         disk.SyncDirectory(directory);
 
         // The directory may also hold the files of a sentinel and of the user. A sentinel shares the record of the cluster's id, and must not forget it.
-        List<string> names = [persistence.Get(Setting.DbFileName), persistence.Get(Setting.AppendDirName), persistence.Get(Setting.AppendFileName), "quorum.json"];
+        List<string> names = [persistence.Get(Setting.DbFileName), persistence.Get(Setting.AppendDirName), persistence.Get(Setting.AppendFileName),
+            "quorum.json"];
         if (!disk.FileExists(Path.Combine(directory, "sentinel.json")))
         {
             names.Add("cluster.json");

@@ -52,5 +52,7 @@ internal static class TlsSection
     }
 
     private static KeyPasswordSource? SourceOf(SettingsReader reader, Setting<string> password) =>
-        reader.Secrets.Files.FirstOrDefault(file => file.Setting == password.Path) is { } found ? new KeyPasswordSource(found.Secret, found.Secret.Current) : null;
+        reader.Secrets.Files.FirstOrDefault(file => file.Setting == password.Path) is { } found
+            ? new KeyPasswordSource(found.Secret, found.Secret.Current)
+            : null;
 }

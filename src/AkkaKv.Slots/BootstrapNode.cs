@@ -34,7 +34,8 @@ public sealed record BootstrapNode(ShardNode Node, int BusPort, long Stamp, IRea
             }
 
             return new BootstrapNode(
-                new ShardNode(parts[0], port), busPort, long.Parse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture), slots, parts[5] == None ? "" : parts[5], parts[6] == None ? "" : parts[6]);
+                new ShardNode(parts[0], port), busPort, long.Parse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture), slots,
+                parts[5] == None ? "" : parts[5], parts[6] == None ? "" : parts[6]);
         }
         catch (OverflowException problem)
         {
@@ -45,5 +46,6 @@ public sealed record BootstrapNode(ShardNode Node, int BusPort, long Stamp, IRea
     /// <inheritdoc/>
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Node.Host} {Node.Port} {BusPort} {Stamp} {(Slots.Count == 0 ? None : string.Join(',', Slots))} {(MasterId.Length == 0 ? None : MasterId)} {(ShardName.Length == 0 ? None : ShardName)}");
+        $"{Node.Host} {Node.Port} {BusPort} {Stamp} {(Slots.Count == 0 ? None : string.Join(',', Slots))} {(MasterId.Length == 0 ? None : MasterId)} "
+            + $"{(ShardName.Length == 0 ? None : ShardName)}");
 }

@@ -41,7 +41,8 @@ public sealed record BootstrappedCluster(string Secret, int NodesPerShard, IRead
             secret,
             shards.Max(shard => 1 + shard.Replicas.Count),
             [.. nodes.Take(voters).Select(node => new BootstrappedVoter(node.Node, node.BusPort))],
-            [.. shards.Select((shard, index) => new BootstrappedShard($"shard{index + 1}", shard.Master.Slots, [shard.Master.Node, .. shard.Replicas.Select(replica => replica.Node)]))]);
+            [.. shards.Select((shard, index) =>
+                new BootstrappedShard($"shard{index + 1}", shard.Master.Slots, [shard.Master.Node, .. shard.Replicas.Select(replica => replica.Node)]))]);
     }
 
     /// <summary>Reads what <see cref="ToJson"/> wrote.</summary>
@@ -53,7 +54,8 @@ public sealed record BootstrappedCluster(string Secret, int NodesPerShard, IRead
             return new BootstrappedCluster(
                 json.GetProperty("secret").GetString()!,
                 json.GetProperty("nodes-per-shard").GetInt32(),
-                [.. json.GetProperty("voters").EnumerateArray().Select(voter => new BootstrappedVoter(ParseNode(voter), voter.GetProperty("bus-port").GetInt32()))],
+                [.. json.GetProperty("voters").EnumerateArray()
+                    .Select(voter => new BootstrappedVoter(ParseNode(voter), voter.GetProperty("bus-port").GetInt32()))],
                 [.. json.GetProperty("shards").EnumerateArray().Select(shard => new BootstrappedShard(
                     shard.GetProperty("name").GetString()!,
                     [.. (shard.GetProperty("slots").GetString() ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(SlotRange.Parse)],

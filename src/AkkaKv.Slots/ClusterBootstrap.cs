@@ -3,7 +3,10 @@ using System.Globalization;
 
 namespace AkkaKv.Slots;
 
-/// <summary>The bootstrap of a manually created cluster, as with <c>redis-cli --cluster create</c>: standalone nodes are given their slots, meet each other, and are assigned their masters. The cluster can start when every slot has a master and every node has a role.</summary>
+/// <summary>
+/// The bootstrap of a manually created cluster, as with <c>redis-cli --cluster create</c>: standalone nodes are given their slots, meet each other, and are
+/// assigned their masters. The cluster can start when every slot has a master and every node has a role.
+/// </summary>
 /// <remarks>Each node changes only its own state, and gossips all the states that it knows. So all nodes converge, in whatever order they meet.</remarks>
 public sealed class ClusterBootstrap
 {
@@ -59,7 +62,8 @@ public sealed class ClusterBootstrap
 
         _askAt = now + AskEveryMs;
         var others = _nodes.Values.Select(node => node.Node).Where(node => node.Id != Own.Node.Id).ToList();
-        var turn = Enumerable.Range(_asked, Math.Min(now - _changedAt < NewsMs ? PeersPerRound : 1, others.Count)).Select(number => others[number % others.Count]).ToList();
+        var turn = Enumerable.Range(_asked, Math.Min(now - _changedAt < NewsMs ? PeersPerRound : 1, others.Count))
+            .Select(number => others[number % others.Count]).ToList();
         _asked += turn.Count;
         return [.. turn, .. _toMeet];
     }
@@ -188,10 +192,14 @@ public sealed class ClusterBootstrap
         return isWhole ? BootstrappedCluster.Of([.. masters.Select(master => (master, Replicas(master)))], secret) : null;
     }
 
-    /// <summary>Whether this node may start in the <see cref="Joined"/> cluster: at once if it is an initial member, otherwise after a period without changes.</summary>
+    /// <summary>
+    /// Whether this node may start in the <see cref="Joined"/> cluster: at once if it is an initial member, otherwise after a period without changes.
+    /// </summary>
     public bool MayBegin(long now) => Joined is { } cluster && (now - _changedAt >= QuietMs || cluster.Shards.Any(IsIn));
 
-    /// <summary>This node's shard in the joined cluster: its initial shard, the shard of the master that it will replicate, or a new shard of its own.</summary>
+    /// <summary>
+    /// This node's shard in the joined cluster: its initial shard, the shard of the master that it will replicate, or a new shard of its own.
+    /// </summary>
     public BootstrappedShard ShardInJoined()
     {
         if (Joined?.Shards.FirstOrDefault(IsIn) is { } first)
@@ -205,7 +213,8 @@ public sealed class ClusterBootstrap
             return new BootstrappedShard(string.Create(CultureInfo.InvariantCulture, $"shard-{Own.Node.Port}-{Own.Stamp / 1000}"), [], [Own.Node]);
         }
 
-        return new BootstrappedShard(master.ShardName, master.Slots, [master.Node, .. Replicas(master).Select(replica => replica.Node).Where(node => node.Id != Own.Node.Id), Own.Node]);
+        return new BootstrappedShard(
+            master.ShardName, master.Slots, [master.Node, .. Replicas(master).Select(replica => replica.Node).Where(node => node.Id != Own.Node.Id), Own.Node]);
     }
 
     /// <summary>The current state as a cluster view, for clients.</summary>
@@ -216,7 +225,8 @@ public sealed class ClusterBootstrap
         // Two nodes may have been given the same slot before they met.
         var taken = new bool[KeySlot.Count];
         var map = SlotMap.Of(1, [.. shards.Select(shard => (shard.Name, Spans(Slots(shard.Master).Where(slot => !taken[slot] && (taken[slot] = true)))))]);
-        return new ClusterView(map, [.. shards.Select(shard => new Shard(shard.Name, 0, shard.Master.Node, [.. Replicas(shard.Master).Select(replica => replica.Node)]))]);
+        return new ClusterView(
+            map, [.. shards.Select(shard => new Shard(shard.Name, 0, shard.Master.Node, [.. Replicas(shard.Master).Select(replica => replica.Node)]))]);
     }
 
     private bool IsIn(BootstrappedShard shard) => shard.Nodes.Any(node => node.Id == Own.Node.Id);
@@ -247,7 +257,8 @@ public sealed class ClusterBootstrap
 
     /// <summary>The masters in slot order; those without slots come last.</summary>
     private IEnumerable<BootstrapNode> Masters() =>
-        _nodes.Values.Where(node => node.MasterId.Length == 0 || !_nodes.ContainsKey(node.MasterId)).OrderBy(node => node.Slots.Count == 0 ? KeySlot.Count : node.Slots[0].First);
+        _nodes.Values.Where(node => node.MasterId.Length == 0 || !_nodes.ContainsKey(node.MasterId))
+            .OrderBy(node => node.Slots.Count == 0 ? KeySlot.Count : node.Slots[0].First);
 
     private List<BootstrapNode> Replicas(BootstrapNode master) => [.. _nodes.Values.Where(node => node.MasterId == master.Node.Id)];
 

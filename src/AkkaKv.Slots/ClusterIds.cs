@@ -1,6 +1,9 @@
 namespace AkkaKv.Slots;
 
-/// <summary>The cluster id that a process claims: an id of 32 hexadecimal digits, <see cref="Pending"/>, or empty. Redis, earlier versions and processes without <c>akkakv.cluster.port</c> claim none, and are accepted everywhere.</summary>
+/// <summary>
+/// The cluster id that a process claims: an id of 32 hexadecimal digits, <see cref="Pending"/>, or empty. Redis, earlier versions and processes without
+/// <c>akkakv.cluster.port</c> claim none, and are accepted everywhere.
+/// </summary>
 public static class ClusterIds
 {
     /// <summary>The process belongs to a cluster and has not learned its id yet.</summary>
@@ -13,8 +16,8 @@ public static class ClusterIds
     public static bool IsId(string text) => text.Length == Length && text.All(char.IsAsciiHexDigitLower);
 
     /// <summary>
-    /// Whether two processes may exchange orders and data. A pending process is not accepted by one with an id, or the other way round: if they belong together, it
-    /// learns the id within a second.
+    /// Whether two processes may exchange orders and data. A pending process is not accepted by one with an id, or the other way round: if they belong
+    /// together, it learns the id within a second.
     /// </summary>
     public static bool Match(string own, string other) => own.Length == 0 || other.Length == 0 || own == other;
 

@@ -21,7 +21,8 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     public IReadOnlyList<Shard> Shards => shards;
 
     /// <summary>Whether the nodes of all shards with slots are known. Clients get either the whole topology or none of it.</summary>
-    public bool IsComplete { get; } = map is { } known && !known.Shards.Where((_, index) => known.HasSlots(index)).Except(shards.Select(shard => shard.Name)).Any();
+    public bool IsComplete { get; } = map is { } known && !known.Shards.Where((_, index) => known.HasSlots(index))
+        .Except(shards.Select(shard => shard.Name)).Any();
 
     /// <summary>A 64-bit hash of the view, so that a node with an identical view needs no update.</summary>
     public long Digest => _digest ??= ComputeDigest();
@@ -46,10 +47,12 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     }
 
     /// <summary>A view with these shards, even if later epochs of them are known.</summary>
-    public ClusterView Replace(IEnumerable<Shard> told) => new(map, [.. told.UnionBy(shards, shard => shard.Name).OrderBy(shard => shard.Name, StringComparer.Ordinal)]);
+    public ClusterView Replace(IEnumerable<Shard> told) =>
+        new(map, [.. told.UnionBy(shards, shard => shard.Name).OrderBy(shard => shard.Name, StringComparer.Ordinal)]);
 
     /// <summary>The shards of which this view knows a later failover than <paramref name="told"/> does.</summary>
-    public IReadOnlyList<Shard> NewerThan(IEnumerable<Shard> told) => [.. told.Where(shard => Find(shard.Name)?.Epoch > shard.Epoch).Select(shard => Find(shard.Name)!)];
+    public IReadOnlyList<Shard> NewerThan(IEnumerable<Shard> told) =>
+        [.. told.Where(shard => Find(shard.Name)?.Epoch > shard.Epoch).Select(shard => Find(shard.Name)!)];
 
     /// <summary>A view without the shards that are neither listed nor own any slots.</summary>
     public ClusterView Only(IReadOnlyList<Shard> named)

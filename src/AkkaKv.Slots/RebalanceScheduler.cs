@@ -111,7 +111,8 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
             : !IsOn ? "when the balance is resumed"
             : _withoutShare.Count > 0 ? "in a few seconds"
             : $"if nothing changes within {Math.Max(1, (UnevenMs - (now - (_unevenSince ?? now))) / 1000)} s";
-        yield return string.Create(CultureInfo.InvariantCulture, $"{share.From} gives {share.Fraction * 100:0} % of its {(share.Weights is null ? "slots" : "load")} to {share.To}: {when}");
+        yield return string.Create(CultureInfo.InvariantCulture,
+            $"{share.From} gives {share.Fraction * 100:0} % of its {(share.Weights is null ? "slots" : "load")} to {share.To}: {when}");
     }
 
     private static bool IsLeaving(RebalanceMove share, List<ShardLoad> known) => known.Exists(one => one.Leaves && one.ShardName == share.From);
@@ -123,12 +124,14 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     ];
 
     /// <summary>The average is meaningful only if the loads of all watched shards are known.</summary>
-    private bool KnowsAll(ClusterView view, List<ShardLoad> known) => !view.Shards.Select(shard => shard.Name).Except(known.Select(one => one.ShardName)).Any(isWatched);
+    private bool KnowsAll(ClusterView view, List<ShardLoad> known) =>
+        !view.Shards.Select(shard => shard.Name).Except(known.Select(one => one.ShardName)).Any(isWatched);
 
     private RebalanceMove? FindShare(SlotMap map, ClusterView view, List<ShardLoad> known, long now) =>
         !KnowsAll(view, known)
             ? null
-            : SlotBalance.Plan(map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && IsAble(map, view.Find(one.ShardName)!, now)))], _withoutShare);
+            : SlotBalance.Plan(
+                map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && IsAble(map, view.Find(one.ShardName)!, now)))], _withoutShare);
 
     /// <summary>A shard without slots may lack the nodes to serve any.</summary>
     private bool IsAble(SlotMap map, Shard shard, long now) => map.RangesOf(shard.Name).Count > 0 || canServe(shard, now);

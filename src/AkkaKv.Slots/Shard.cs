@@ -20,14 +20,16 @@ public sealed record Shard(string Name, long Epoch, ShardNode Master, IReadOnlyL
     public IReadOnlyList<string> Hostnames { get; init; } = [];
 
     /// <summary>The host name that a node of this address announces; empty: none.</summary>
-    public string HostnameOf(ShardNode node) => Hostnames.Count == 0 ? "" : Nodes.Zip(Hostnames).FirstOrDefault(named => named.First.Id == node.Id).Second ?? "";
+    public string HostnameOf(ShardNode node) =>
+        Hostnames.Count == 0 ? "" : Nodes.Zip(Hostnames).FirstOrDefault(named => named.First.Id == node.Id).Second ?? "";
 
     /// <summary>Whether the shard has a node with this address.</summary>
     public bool Has(string host, int port) => Nodes.Any(node => node.Port == port && node.Host == host);
 
     /// <inheritdoc/>
     public bool Equals(Shard? other) =>
-        other is not null && (Name, Epoch, Master) == (other.Name, other.Epoch, other.Master) && Replicas.SequenceEqual(other.Replicas) && Hostnames.SequenceEqual(other.Hostnames);
+        other is not null && (Name, Epoch, Master) == (other.Name, other.Epoch, other.Master) && Replicas.SequenceEqual(other.Replicas)
+            && Hostnames.SequenceEqual(other.Hostnames);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, Epoch, Master, Replicas.Count);

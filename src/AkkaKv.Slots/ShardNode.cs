@@ -22,7 +22,10 @@ public sealed record ShardNode(HostPort Address, bool IsDown = false)
     /// <summary>The port of <see cref="Address"/>.</summary>
     public int Port => Address.Port;
 
-    /// <summary>The node id: 40 hexadecimal digits, as in Redis Cluster. It is derived from the address, by which the sentinels also identify a node. So every node can compute the ids of all others, and a restarted node keeps its id.</summary>
+    /// <summary>
+    /// The node id: 40 hexadecimal digits, as in Redis Cluster. It is derived from the address, by which the sentinels also identify a node. So every node can
+    /// compute the ids of all others, and a restarted node keeps its id.
+    /// </summary>
     public string Id { get; } = IdOf(string.Create(CultureInfo.InvariantCulture, $"{Address.Host}:{Address.Port}"));
 
     /// <summary>Derives an id from a name.</summary>

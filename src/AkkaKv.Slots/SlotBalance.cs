@@ -10,10 +10,15 @@ public sealed record RebalanceMove(string From, string To, double Fraction)
     public LoadWeights? Weights { get; init; }
 }
 
-/// <summary>Plans the moves that rebalance a cluster: all slots from leaving shards, a share to new shards, and then enough to even out memory and commands, if the load is high enough to be worth a move. Otherwise slot counts are left to the operator, and an emptied shard stays empty.</summary>
+/// <summary>
+/// Plans the moves that rebalance a cluster: all slots from leaving shards, a share to new shards, and then enough to even out memory and commands, if the load
+/// is high enough to be worth a move. Otherwise slot counts are left to the operator, and an emptied shard stays empty.
+/// </summary>
 public static class SlotBalance
 {
-    /// <summary>The fraction by which a shard may exceed the average. A move brings it down to the average, so that a small change does not trigger another move.</summary>
+    /// <summary>
+    /// The fraction by which a shard may exceed the average. A move brings it down to the average, so that a small change does not trigger another move.
+    /// </summary>
     public const double Tolerance = 0.25;
 
     private const long BytesMin = 256L * 1024 * 1024;
@@ -44,19 +49,25 @@ public static class SlotBalance
             return PlanEven([.. staying.Select(load => ShareOf(load, map, all, withSlots: true))], newcomers);
         }
 
-        return hasLoad ? PlanEven([.. staying.Where(load => SlotsOf(map, load) > 0).Select(load => ShareOf(load, map, all, withSlots: false))], newcomers) : null;
+        return hasLoad
+            ? PlanEven([.. staying.Where(load => SlotsOf(map, load) > 0).Select(load => ShareOf(load, map, all, withSlots: false))], newcomers)
+            : null;
     }
 
     /// <summary>Whether a new shard has received its share of the slots.</summary>
     public static bool HasItsShare(SlotMap map, string shardName, int shardCount) =>
         map.RangesOf(shardName).Sum(range => range.Count) >= (1 - Tolerance) * KeySlot.Count / shardCount;
 
-    /// <summary>Moves slots to the shard with the fewest, filling it to about the average unless all are near it. No small remainder is left, because a shard that returns meanwhile would keep only that.</summary>
+    /// <summary>
+    /// Moves slots to the shard with the fewest, filling it to about the average unless all are near it. No small remainder is left, because a shard that
+    /// returns meanwhile would keep only that.
+    /// </summary>
     private static RebalanceMove PlanLeaving(SlotMap map, ShardLoad leaving, List<ShardLoad> staying)
     {
         var least = staying.MinBy(load => SlotsOf(map, load))!;
         var room = (KeySlot.Count / staying.Count) + 1 - SlotsOf(map, least);
-        return new RebalanceMove(leaving.ShardName, least.ShardName, Math.Min(1, (double)room / SlotsOf(map, leaving)) is var part and > 0.05 and < 0.8 ? part : 1);
+        return new RebalanceMove(
+            leaving.ShardName, least.ShardName, Math.Min(1, (double)room / SlotsOf(map, leaving)) is var part and > 0.05 and < 0.8 ? part : 1);
     }
 
     private static RebalanceMove? PlanEven(List<(ShardLoad Load, double Share, LoadWeights? Weights)> shards, IReadOnlySet<string> newcomers)
@@ -74,7 +85,9 @@ public static class SlotBalance
 
         // Neither shard may end up on the other side of the average.
         var amount = Math.Min(most.Share - average, average - least.Share);
-        return isUneven && amount > 0 ? new RebalanceMove(most.Load.ShardName, least.Load.ShardName, Math.Min(amount / most.Share, 0.99)) { Weights = most.Weights } : null;
+        return isUneven && amount > 0
+            ? new RebalanceMove(most.Load.ShardName, least.Load.ShardName, Math.Min(amount / most.Share, 0.99)) { Weights = most.Weights }
+            : null;
     }
 
     private static int SlotsOf(SlotMap map, ShardLoad load) => map.RangesOf(load.ShardName).Sum(range => range.Count);

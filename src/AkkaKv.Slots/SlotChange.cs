@@ -13,7 +13,9 @@ public enum SlotChangeKind
     Cancel,
 }
 
-/// <summary>A change of the slot map that a data node requests from the sentinels. It applies to only one version of the map, so it happens at most once.</summary>
+/// <summary>
+/// A change of the slot map that a data node requests from the sentinels. It applies to only one version of the map, so it happens at most once.
+/// </summary>
 /// <param name="Version">The version of the map that it changes.</param>
 /// <param name="Kind">The kind of change.</param>
 /// <param name="Move">The move that it applies to.</param>

@@ -1,9 +1,14 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Picks the slots that a shard moves away when it must shed a fraction of its load. It takes the highest slots, so that the map keeps few ranges.</summary>
+/// <summary>
+/// Picks the slots that a shard moves away when it must shed a fraction of its load. It takes the highest slots, so that the map keeps few ranges.
+/// </summary>
 public static class SlotChoice
 {
-    /// <summary>The most that may move, as a multiple of the requested fraction. At twice that fraction, the target would become the overloaded shard and move the slots back.</summary>
+    /// <summary>
+    /// The most that may move, as a multiple of the requested fraction. At twice that fraction, the target would become the overloaded shard and move the slots
+    /// back.
+    /// </summary>
     private const double ExcessMax = 1.25;
 
     /// <summary>The smallest fraction of a shard's load that is worth a move, unless the request itself is small.</summary>
@@ -16,7 +21,10 @@ public static class SlotChoice
     public static IReadOnlyList<SlotRange> AtLeast(IReadOnlyList<int> owned, Func<int, double> partOf, double fraction) =>
         fraction >= 1 ? Join(owned) : Join(Take(owned, partOf, fraction, double.PositiveInfinity));
 
-    /// <summary>Picks slots that hold about the requested fraction, skipping any that alone hold too much, such as the slot of a hot key. Empty if the rest are not worth a move.</summary>
+    /// <summary>
+    /// Picks slots that hold about the requested fraction, skipping any that alone hold too much, such as the slot of a hot key. Empty if the rest are not
+    /// worth a move.
+    /// </summary>
     /// <inheritdoc cref="AtLeast"/>
     public static IReadOnlyList<SlotRange> About(IReadOnlyList<int> owned, Func<int, double> partOf, double fraction)
     {

@@ -13,7 +13,9 @@ public sealed class SlotMap : IEquatable<SlotMap>
 
     private readonly ushort[] _owners;
 
-    /// <summary>All assigned slots, in ascending order. Maps are built, sent and read while a move holds requests, so none of that iterates over single slots.</summary>
+    /// <summary>
+    /// All assigned slots, in ascending order. Maps are built, sent and read while a move holds requests, so none of that iterates over single slots.
+    /// </summary>
     private readonly SlotSpan[] _spans;
 
     private bool[]? _hasSlots;
@@ -78,7 +80,8 @@ public sealed class SlotMap : IEquatable<SlotMap>
         {
             foreach (var ((first, last), from, _) in shards[shard].Slots)
             {
-                if (first < 0 || last >= KeySlot.Count || first > last || from < 1 || from > version || owners.AsSpan(first, last - first + 1).ContainsAnyExcept(NoOwner))
+                if (first < 0 || last >= KeySlot.Count || first > last || from < 1 || from > version
+                    || owners.AsSpan(first, last - first + 1).ContainsAnyExcept(NoOwner))
                 {
                     throw new FormatException($"The slots {first} to {last} of shard '{shards[shard].Shard}' are invalid, or also belong to another shard.");
                 }
@@ -120,7 +123,8 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public int IndexOfOwner(int slot) => _owners[slot] == NoOwner ? -1 : _owners[slot];
 
     /// <summary>The index of a shard in <see cref="Shards"/>; -1 if it is not listed.</summary>
-    public int IndexOf(string shard) => (_places ??= Shards.Index().ToDictionary(one => one.Item, one => one.Index, StringComparer.Ordinal)).GetValueOrDefault(shard, -1);
+    public int IndexOf(string shard) =>
+        (_places ??= Shards.Index().ToDictionary(one => one.Item, one => one.Index, StringComparer.Ordinal)).GetValueOrDefault(shard, -1);
 
     /// <summary>The shard that owns a slot; null if it is unassigned.</summary>
     public string? OwnerOf(int slot) => IndexOfOwner(slot) is var index && index < 0 ? null : Shards[index];
@@ -175,17 +179,25 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public SlotMap? Cancel(string moveId) =>
         Moves.Any(move => move.Id == moveId) ? new SlotMap(Version + 1, Shards, _owners, _spans, [.. Moves.Where(move => move.Id != moveId)]) : null;
 
-    /// <summary>The next map, in which these slots belong to <paramref name="shard"/>, which is added if it is new. This moves no keys: slots that may hold keys need a <see cref="SlotMove"/>.</summary>
+    /// <summary>
+    /// The next map, in which these slots belong to <paramref name="shard"/>, which is added if it is new. This moves no keys: slots that may hold keys need a
+    /// <see cref="SlotMove"/>.
+    /// </summary>
     public SlotMap With(IEnumerable<SlotRange> slots, string shard) => Assign([.. slots], shard, isHandedOver: false);
 
-    /// <summary>Whether this map can be <paramref name="earlier"/> or one of its successors: every slot that it dates from that version or before has the same assignment in both maps.</summary>
+    /// <summary>
+    /// Whether this map can be <paramref name="earlier"/> or one of its successors: every slot that it dates from that version or before has the same
+    /// assignment in both maps.
+    /// </summary>
     public bool Follows(SlotMap earlier) => Version <= earlier.Version ? Equals(earlier) : Array.TrueForAll(_spans, span =>
         span.Since > earlier.Version
-        || (earlier.SpanOf(span.Range.First) is var before && before.Since == span.Since && before.Range.Last >= span.Range.Last && earlier.OwnerOf(span.Range.First) == OwnerOf(span.Range.First)));
+        || (earlier.SpanOf(span.Range.First) is var before && before.Since == span.Since && before.Range.Last >= span.Range.Last
+            && earlier.OwnerOf(span.Range.First) == OwnerOf(span.Range.First)));
 
     /// <inheritdoc/>
     public bool Equals(SlotMap? other) =>
-        other is not null && Version == other.Version && Shards.SequenceEqual(other.Shards, StringComparer.Ordinal) && _owners.AsSpan().SequenceEqual(other._owners)
+        other is not null && Version == other.Version && Shards.SequenceEqual(other.Shards, StringComparer.Ordinal)
+            && _owners.AsSpan().SequenceEqual(other._owners)
         && _spans.SequenceEqual(other._spans) && Moves.SequenceEqual(other.Moves);
 
     /// <inheritdoc/>
@@ -195,7 +207,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public override int GetHashCode() => HashCode.Combine(Version, Shards.Count);
 
     /// <inheritdoc/>
-    public override string ToString() => $"version {Version}: {string.Join("; ", Shards.Select(shard => $"{shard} {string.Join(' ', RangesOf(shard))}"))}{string.Concat(Moves.Select(move => $"; moving {move}"))}";
+    public override string ToString() =>
+        $"version {Version}: "
+            + $"{string.Join("; ", Shards.Select(shard => $"{shard} {string.Join(' ', RangesOf(shard))}"))}{string.Concat(
+                Moves.Select(move => $"; moving {move}"))}";
 
     private SlotMap Next() => new(Version + 1, Shards, _owners, _spans, Moves);
 
@@ -211,7 +226,8 @@ public sealed class SlotMap : IEquatable<SlotMap>
         var last = -1;
         foreach (var range in move.Slots)
         {
-            if (range.First <= last || range.Last < range.First || range.Last >= KeySlot.Count || _owners.AsSpan(range.First, range.Count).ContainsAnyExcept((ushort)from))
+            if (range.First <= last || range.Last < range.First || range.Last >= KeySlot.Count
+                || _owners.AsSpan(range.First, range.Count).ContainsAnyExcept((ushort)from))
             {
                 return null;
             }
@@ -227,7 +243,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
         return new SlotMap(Version, With(move.To), _owners, _spans, [.. Moves, move]);
     }
 
-    /// <summary>The shard list with this shard added. Other components refer to shards by index, so emptied shards keep theirs. Only when the list is very long does a new shard reuse the index of an unused one.</summary>
+    /// <summary>
+    /// The shard list with this shard added. Other components refer to shards by index, so emptied shards keep theirs. Only when the list is very long does a
+    /// new shard reuse the index of an unused one.
+    /// </summary>
     private List<string> With(string shard)
     {
         var shards = Shards.ToList();
@@ -265,7 +284,8 @@ public sealed class SlotMap : IEquatable<SlotMap>
 
         // Drop the moves whose slots have just been reassigned.
         return new SlotMap(
-            next, shards, owners, Join(kept.Concat(given.Select(range => new SlotSpan(range, next, isHandedOver))), owners), [.. Moves.Where(move => !move.HasAnyOf(slots))]);
+            next, shards, owners, Join(kept.Concat(given.Select(range => new SlotSpan(range, next, isHandedOver))), owners),
+            [.. Moves.Where(move => !move.HasAnyOf(slots))]);
     }
 
     private SlotSpan SpanOf(int slot)
@@ -296,7 +316,8 @@ public sealed class SlotMap : IEquatable<SlotMap>
         var joined = new List<SlotSpan>();
         foreach (var span in spans.OrderBy(span => span.Range.First))
         {
-            if (joined is [.., var last] && last.Range.Last + 1 == span.Range.First && owners[last.Range.Last] == owners[span.Range.First] && last with { Range = span.Range } == span)
+            if (joined is [.., var last] && last.Range.Last + 1 == span.Range.First && owners[last.Range.Last] == owners[span.Range.First]
+                && last with { Range = span.Range } == span)
             {
                 joined[^1] = last with { Range = last.Range with { Last = span.Range.Last } };
             }

@@ -1,6 +1,9 @@
 namespace AkkaKv.Slots;
 
-/// <summary>A move of slots between two shards, recorded in the slot map while it runs. Only the master that started it may complete it, because only that master knows whether the target has every key. A successor first cancels the move, and serves the slots only after that.</summary>
+/// <summary>
+/// A move of slots between two shards, recorded in the slot map while it runs. Only the master that started it may complete it, because only that master knows
+/// whether the target has every key. A successor first cancels the move, and serves the slots only after that.
+/// </summary>
 /// <param name="Id">40 random hexadecimal digits, chosen by the source's master.</param>
 /// <param name="From">The source shard.</param>
 /// <param name="To">The target shard.</param>

@@ -1,6 +1,9 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Decides which slots a shard's master may serve, so that no two masters ever serve the same slot. The master's map must be at least as new as the version that its lease names. It serves a newly assigned slot only after the lease of the previous owner, which may not know of the change, has expired.</summary>
+/// <summary>
+/// Decides which slots a shard's master may serve, so that no two masters ever serve the same slot. The master's map must be at least as new as the version
+/// that its lease names. It serves a newly assigned slot only after the lease of the previous owner, which may not know of the change, has expired.
+/// </summary>
 /// <remarks>Time is monotonic milliseconds.</remarks>
 /// <param name="shardName">The shard.</param>
 /// <param name="leaseMaxMs">The maximum duration of a lease.</param>
@@ -36,13 +39,17 @@ public sealed class SlotServingRights(string shardName, long leaseMaxMs)
     /// <summary>The <see cref="SlotMove.Id"/> of the move that this master has begun; null: none.</summary>
     public string? OwnMove { get; set; }
 
-    /// <summary>Whether the shard owns the slot and a former master began to move it. How far that move got is unknown, so it must end before the slot is served.</summary>
+    /// <summary>
+    /// Whether the shard owns the slot and a former master began to move it. How far that move got is unknown, so it must end before the slot is served.
+    /// </summary>
     public bool IsMovedByAnother(int slot) => Map is { Moves.Count: > 0 } map && Owns(slot) && map.MoveOf(slot) is { } move && move.Id != OwnMove;
 
     /// <summary>A quick check: if false, <see cref="IsAwaited"/> is false for every slot at any time.</summary>
     public bool MayAwaitAny => _known.Count > 0;
 
-    /// <summary>Whether the shard owns the slot but may not serve it yet. A slot that was handed over needs no wait, because no other master serves it.</summary>
+    /// <summary>
+    /// Whether the shard owns the slot but may not serve it yet. A slot that was handed over needs no wait, because no other master serves it.
+    /// </summary>
     public bool IsAwaited(int slot, long now)
     {
         while (_known.TryPeek(out var oldest) && now >= oldest.Until)

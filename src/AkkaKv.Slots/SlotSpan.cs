@@ -13,7 +13,8 @@ public readonly record struct SlotSpan(SlotRange Range, long Since, bool IsHande
     public static SlotSpan Parse(string text)
     {
         var parts = text.TrimEnd('!').Split('@', 2);
-        return new SlotSpan(SlotRange.Parse(parts[0]), parts.Length == 1 ? 1 : long.Parse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture), text.EndsWith('!'));
+        return new SlotSpan(
+            SlotRange.Parse(parts[0]), parts.Length == 1 ? 1 : long.Parse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture), text.EndsWith('!'));
     }
 
     /// <summary>Formats the span: <c>0-5460</c>, or <c>7-9@3</c> for slots assigned in version 3, or <c>7-9@3!</c> if they were handed over.</summary>

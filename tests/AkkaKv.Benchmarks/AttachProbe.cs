@@ -4,7 +4,11 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>Attaches replicas one after another to a master with many keys, and prints the longest PING latency during each, with and without a client that keeps overwriting keys. An equal time without a replica shows the machine's own stalls. The replicas discard their input, because a real one would compete with the master for processors that it does not share in production.</summary>
+/// <summary>
+/// Attaches replicas one after another to a master with many keys, and prints the longest PING latency during each, with and without a client that keeps
+/// overwriting keys. An equal time without a replica shows the machine's own stalls. The replicas discard their input, because a real one would compete with
+/// the master for processors that it does not share in production.
+/// </summary>
 internal static class AttachProbe
 {
     private const int Times = 9;
@@ -65,7 +69,8 @@ internal static class AttachProbe
             Array.Sort(figures);
         }
 
-        Console.WriteLine($"| {what} | {longest[0]:F1} | {longest[Times / 2]:F1} | {longest[^1]:F1} | {alone[Times / 2]:F1} | {alone[^1]:F1} | {taken[Times / 2]:F0} |");
+        Console.WriteLine(
+            $"| {what} | {longest[0]:F1} | {longest[Times / 2]:F1} | {longest[^1]:F1} | {alone[Times / 2]:F1} | {alone[^1]:F1} | {taken[Times / 2]:F0} |");
     }
 
     private static double LongestPing(ServerProcess master, Action meanwhile)

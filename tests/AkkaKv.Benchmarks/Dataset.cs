@@ -3,7 +3,10 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>A store with numbered keys and a precomputed sequence of random key numbers, so that measurements include neither number formatting nor the random generator.</summary>
+/// <summary>
+/// A store with numbered keys and a precomputed sequence of random key numbers, so that measurements include neither number formatting nor the random
+/// generator.
+/// </summary>
 internal sealed class Dataset : IDisposable
 {
     /// <summary>Bytes of a key: "key:" and twelve digits, as redis-benchmark makes them.</summary>

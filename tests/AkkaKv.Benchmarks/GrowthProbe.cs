@@ -2,7 +2,12 @@ using System.Diagnostics;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>Adds and removes keys, times every change, and prints the slowest: resizing a table must never stall a command. The run is repeated identically, so a change that is slow every time can be told from one that the machine delayed once. Processor time is a second check. Reading it is a system call, so it is measured per <see cref="KeyChangeTimer.GroupSize"/> changes and is an upper bound for each. A similar time spent on a preallocated array shows the machine's own stalls, which a virtual machine counts as processor time.</summary>
+/// <summary>
+/// Adds and removes keys, times every change, and prints the slowest: resizing a table must never stall a command. The run is repeated identically, so a change
+/// that is slow every time can be told from one that the machine delayed once. Processor time is a second check. Reading it is a system call, so it is measured
+/// per <see cref="KeyChangeTimer.GroupSize"/> changes and is an upper bound for each. A similar time spent on a preallocated array shows the machine's own
+/// stalls, which a virtual machine counts as processor time.
+/// </summary>
 internal static class GrowthProbe
 {
     private const int Rounds = 3;
@@ -13,11 +18,13 @@ internal static class GrowthProbe
     {
         using (var warmUp = new Dataset(50_000))
         {
-            Run(warmUp, new PreallocatedMemory(), new KeyChangeTimer(warmUp.KeyCount), new KeyChangeTimer(warmUp.KeyCount), new KeyChangeTimer(warmUp.KeyCount));
+            Run(warmUp, new PreallocatedMemory(), new KeyChangeTimer(warmUp.KeyCount), new KeyChangeTimer(warmUp.KeyCount),
+                new KeyChangeTimer(warmUp.KeyCount));
         }
 
         // Free memory on another thread, as a node does.
-        using var data = new Dataset(keyCount, freesElsewhere: static memory => ThreadPool.UnsafeQueueUserWorkItem(static freed => freed.Dispose(), memory, preferLocal: false));
+        using var data = new Dataset(
+            keyCount, freesElsewhere: static memory => ThreadPool.UnsafeQueueUserWorkItem(static freed => freed.Dispose(), memory, preferLocal: false));
         var oldMemory = new PreallocatedMemory();
         KeyChangeTimer alone = new(keyCount), adding = new(keyCount), removing = new(keyCount);
         for (var round = 0; round < Rounds; round++)
@@ -105,7 +112,8 @@ internal static class GrowthProbe
             Console.WriteLine(
                 $"| {what} | {each[0].Value:F0} | {each[0].Index:N0} | {each[1].Value:F0} | {each[9].Value:F0} | {each[99].Value:F1} | {each[^1].Value:F1} "
                 + $"| {once[0].Value:F0} | {once[0].Index:N0} | {once[1].Value:F0} | {once[9].Value:F0} "
-                + $"| {eachGroup[0].Value:F0} | {onceGroup[0].Value:F0} | {(long)onceGroup[0].Index * GroupSize:N0} | {onceGroup[1].Value:F0} | {onceGroup[9].Value:F0} | {_total.TotalSeconds:F0} |");
+                + $"| {eachGroup[0].Value:F0} | {onceGroup[0].Value:F0} | {(long)onceGroup[0].Index * GroupSize:N0} | {onceGroup[1].Value:F0} | "
+                + $"{onceGroup[9].Value:F0} | {_total.TotalSeconds:F0} |");
         }
 
         private static (int Index, float Value)[] Top(float[] values, int count) =>

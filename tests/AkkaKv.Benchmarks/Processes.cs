@@ -9,7 +9,10 @@ internal static partial class Processes
     /// <summary>This program, for running one of its modes in a process of its own.</summary>
     public static string Self { get; } = Path.Combine(AppContext.BaseDirectory, typeof(Processes).Assembly.GetName().Name!);
 
-    /// <summary>User and system time of all threads. On Linux it comes from the scheduler's clock, because <see cref="Process.TotalProcessorTime"/> counts in steps of 10 ms.</summary>
+    /// <summary>
+    /// User and system time of all threads. On Linux it comes from the scheduler's clock, because <see cref="Process.TotalProcessorTime"/> counts in steps of
+    /// 10 ms.
+    /// </summary>
     public static TimeSpan ProcessorTime(Process process)
     {
         if (OperatingSystem.IsLinux() && GetClock(process.Id, out var clock) == 0 && ThreadTime.ReadClock(clock) is { } nanoseconds)
@@ -21,7 +24,9 @@ internal static partial class Processes
         return process.TotalProcessorTime;
     }
 
-    /// <summary>On Linux, the processor time of the thread on which .NET optimises hot code. The thread ends when it has long been idle; the time is then zero.</summary>
+    /// <summary>
+    /// On Linux, the processor time of the thread on which .NET optimises hot code. The thread ends when it has long been idle; the time is then zero.
+    /// </summary>
     public static TimeSpan CompilerTime(int processId)
     {
         foreach (var thread in Directory.GetDirectories($"/proc/{processId}/task"))

@@ -79,7 +79,8 @@ try
         _ => RunBenchmarks(args),
     };
 }
-catch (Exception exception) when (exception is FormatException or InvalidOperationException or TimeoutException or IOException or System.Net.Sockets.SocketException)
+catch (Exception exception)
+    when (exception is FormatException or InvalidOperationException or TimeoutException or IOException or System.Net.Sockets.SocketException)
 {
     Console.Error.WriteLine(exception.Message);
     return 2;

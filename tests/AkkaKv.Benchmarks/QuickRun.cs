@@ -20,7 +20,8 @@ internal static class QuickRun
         using var numbers = new Dataset(KeyCount);
         text.Fill(text.Value);
         numbers.Fill("1"u8);
-        Console.WriteLine($"{KeyCount:N0} keys of {Dataset.KeyLength} bytes with {Dataset.ValueLength}-byte values: {text.Store.UsedMemory / (double)KeyCount:F1} bytes per key");
+        Console.WriteLine($"{KeyCount:N0} keys of {Dataset.KeyLength} bytes with {Dataset.ValueLength}-byte values: "
+            + $"{text.Store.UsedMemory / (double)KeyCount:F1} bytes per key");
         Console.WriteLine();
         Console.WriteLine("| operation | processor ns/op | bytes allocated per op |");
         Console.WriteLine("|---|---|---|");
@@ -105,7 +106,8 @@ internal static class QuickRun
         }
 
         Array.Sort(nanoseconds);
-        // An object has 24 bytes at least. A small fraction of a byte is what the runtime itself takes now and then: a thread gets its memory in pieces of 8 KB.
+        // An object has 24 bytes at least. A small fraction of a byte is what the runtime itself takes now and then: a thread gets its memory in pieces of 8
+        // KB.
         var clean = bytes < Operations / 10;
         Console.WriteLine($"| {name} | {nanoseconds[Rounds / 2]:F0} | {bytes / (double)Operations:F3}{(clean ? "" : " **must be 0**")} |");
         return clean;

@@ -3,7 +3,9 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>The calling thread's processor time, which excludes other processes on a shared machine. Falls back to the wall clock where the system does not provide it.</summary>
+/// <summary>
+/// The calling thread's processor time, which excludes other processes on a shared machine. Falls back to the wall clock where the system does not provide it.
+/// </summary>
 internal static partial class ThreadTime
 {
     private const int ThreadCpuTime = 3;

@@ -82,7 +82,8 @@ public sealed class HostedNodeTests
         listener.RecordObservableInstruments();
 
         Assert.Equal(
-            ["akkakv.clients", "akkakv.commands", "akkakv.keyspace.hits", "akkakv.keyspace.misses", "akkakv.memory.used", "akkakv.replicas", "akkakv.replication.offset"],
+            ["akkakv.clients", "akkakv.commands", "akkakv.keyspace.hits", "akkakv.keyspace.misses", "akkakv.memory.used", "akkakv.replicas",
+                "akkakv.replication.offset"],
             values.Keys.Order(StringComparer.Ordinal));
         Assert.InRange(values["akkakv.clients"], 1, 2);
         Assert.Equal(1, values["akkakv.keyspace.hits"]);

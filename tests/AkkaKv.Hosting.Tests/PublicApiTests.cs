@@ -31,7 +31,8 @@ public sealed class PublicApiTests
         ConstructorInfo constructor => $"{constructor.DeclaringType!.Name}({Parameters(constructor)})",
         MethodInfo { IsSpecialName: true } => null,
         MethodInfo method => $"{(method.IsStatic ? "static " : "")}{Name(method.ReturnType)} {method.Name}({Parameters(method)})",
-        PropertyInfo property => $"{Name(property.PropertyType)} {property.Name} {{ {(property.CanRead ? "get; " : "")}{(property.SetMethod is { IsPublic: true } ? "set; " : "")}}}",
+        PropertyInfo property => $"{Name(property.PropertyType)} {property.Name} {{ "
+            + $"{(property.CanRead ? "get; " : "")}{(property.SetMethod is { IsPublic: true } ? "set; " : "")}}}",
         _ => member.ToString(),
     };
 

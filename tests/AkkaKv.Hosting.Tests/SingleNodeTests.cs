@@ -70,7 +70,8 @@ public sealed class SingleNodeTests
         await Assert.ThrowsAsync<SocketException>(() => socket.ConnectAsync(server.EndPoint));
         if (OperatingSystem.IsLinux())
         {
-            await Eventually.TrueAsync("the node's threads end", () => Task.FromResult(!ThreadNames().Any(name => name.StartsWith("akka-", StringComparison.Ordinal))));
+            await Eventually.TrueAsync(
+                "the node's threads end", () => Task.FromResult(!ThreadNames().Any(name => name.StartsWith("akka-", StringComparison.Ordinal))));
         }
     }
 
@@ -134,7 +135,8 @@ public sealed class SingleNodeTests
     [Fact]
     public async Task Any_setting_can_be_given_by_its_path()
     {
-        await using var server = await AkkaKvServer.StartAsync(new AkkaKvOptions { Databases = 3, MaxMemory = 5_000_000, Settings = { ["akkakv.keyspace.eviction.policy"] = "allkeys-lru" } });
+        await using var server = await AkkaKvServer.StartAsync(
+            new AkkaKvOptions { Databases = 3, MaxMemory = 5_000_000, Settings = { ["akkakv.keyspace.eviction.policy"] = "allkeys-lru" } });
         await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString + ",allowAdmin=true");
         var admin = client.GetServers()[0];
         Assert.Equal("3", (await admin.ConfigGetAsync("databases"))[0].Value);
@@ -151,7 +153,8 @@ public sealed class SingleNodeTests
         await using var server = await AkkaKvServer.StartAsync();
         Assert.Contains("another program listens there already", await ProblemOf(new AkkaKvOptions { Port = server.EndPoint.Port }));
 
-        static async Task<string> ProblemOf(AkkaKvOptions options) => (await Assert.ThrowsAsync<AkkaKvException>(() => AkkaKvServer.StartAsync(options))).Message;
+        static async Task<string> ProblemOf(AkkaKvOptions options) =>
+            (await Assert.ThrowsAsync<AkkaKvException>(() => AkkaKvServer.StartAsync(options))).Message;
     }
 
     [Fact]

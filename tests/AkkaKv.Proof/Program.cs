@@ -4,7 +4,8 @@ using AkkaKv.Proof.Mutations;
 using AkkaKv.Proof.Soak;
 using AkkaKv.Proof.Soak.Scaling;
 
-var root = new RootCommand("Proof that anyone can rerun: real processes under faults, with histories that are checked; fuzzing of everything that parses bytes from outside.");
+var root = new RootCommand(
+    "Proof that anyone can rerun: real processes under faults, with histories that are checked; fuzzing of everything that parses bytes from outside.");
 root.Add(SoakCommand.Create());
 root.Add(ScalingCommand.Create());
 root.Add(FuzzCommand.Create());

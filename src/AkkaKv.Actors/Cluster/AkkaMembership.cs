@@ -32,9 +32,11 @@ internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
     public ICanTell At(Address address, string actorName) => Links.To(address).At(actorName);
 
     /// <inheritdoc/>
-    public ICanTell At(IActorRef sender) => sender.Path is { Address.HasGlobalScope: true } path && HeartbeatFrames.CanName(path) ? Links.To(path.Address).At(sender) : sender;
+    public ICanTell At(IActorRef sender) =>
+        sender.Path is { Address.HasGlobalScope: true } path && HeartbeatFrames.CanName(path) ? Links.To(path.Address).At(sender) : sender;
 
-    private static ClusterMember Translate(Member member) => new(member.Address, member.UniqueAddress.Uid, [.. member.Roles.Order(StringComparer.Ordinal)], member.Status switch
+    private static ClusterMember Translate(Member member) =>
+        new(member.Address, member.UniqueAddress.Uid, [.. member.Roles.Order(StringComparer.Ordinal)], member.Status switch
     {
         MemberStatus.Joining => ClusterMemberStatus.Joining,
         MemberStatus.Leaving => ClusterMemberStatus.Leaving,
@@ -51,7 +53,8 @@ internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
 
     private sealed class Translator(Akka.Cluster.Cluster cluster, IActorRef subscriber) : UntypedActor
     {
-        protected override void PreStart() => cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+        protected override void PreStart() =>
+            cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
 
         protected override void PostStop() => cluster.Unsubscribe(Self);
 

@@ -8,7 +8,10 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary>Logs why another node cannot be reached, once per reason rather than per attempt: a node that is down is retried several times a second. A refused handshake is logged again every minute, because it persists until an operator fixes it.</summary>
+/// <summary>
+/// Logs why another node cannot be reached, once per reason rather than per attempt: a node that is down is retried several times a second. A refused handshake
+/// is logged again every minute, because it persists until an operator fixes it.
+/// </summary>
 internal sealed class AssociationReports : HandlerActor
 {
     private readonly ILoggingAdapter _log = Context.GetActorLog();
@@ -36,7 +39,8 @@ internal sealed class AssociationReports : HandlerActor
         var cause = error.Cause.GetBaseException();
         var reason = cause.Message;
         var now = Environment.TickCount64;
-        if (_reported.TryGetValue(error.RemoteAddress, out var reported) && reported.Reason == reason && (cause is not NodeRefusedException || now - reported.At < LogThrottle.SilenceMs))
+        if (_reported.TryGetValue(error.RemoteAddress, out var reported) && reported.Reason == reason
+            && (cause is not NodeRefusedException || now - reported.At < LogThrottle.SilenceMs))
         {
             return;
         }

@@ -7,8 +7,14 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary><c>/user/downing</c>: shows the membership to the <see cref="DowningPolicy"/>. At Akka's leader, of which each side of a partition has one, it downs the members that the policy names.</summary>
-/// <remarks>Gossip that marks a member unreachable reaches that member only if it is alive and some link to it works. Akka does not always pass this proof of life to a leader without its own link to the member, so every node that has the proof reports it to the leaders.</remarks>
+/// <summary>
+/// <c>/user/downing</c>: shows the membership to the <see cref="DowningPolicy"/>. At Akka's leader, of which each side of a partition has one, it downs the
+/// members that the policy names.
+/// </summary>
+/// <remarks>
+/// Gossip that marks a member unreachable reaches that member only if it is alive and some link to it works. Akka does not always pass this proof of life to a
+/// leader without its own link to the member, so every node that has the proof reports it to the leaders.
+/// </remarks>
 internal sealed class DowningActor : HandlerActor
 {
     private const long CheckIntervalMs = 500;
@@ -18,7 +24,8 @@ internal sealed class DowningActor : HandlerActor
 
     private readonly ILoggingAdapter _log = Context.GetActorLog();
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
-    private readonly DowningPolicy _policy = new((long)Context.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after").TotalMilliseconds);
+    private readonly DowningPolicy _policy = new(
+        (long)Context.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after").TotalMilliseconds);
     private readonly Dictionary<int, long> _reportedAt = [];
     private long _lookedAt = Environment.TickCount64;
     private volatile bool _sawUnreachable;
@@ -82,7 +89,10 @@ internal sealed class DowningActor : HandlerActor
         }
     }
 
-    /// <summary>The leader is the first reachable member, and every member is reachable in its own view. So all members before the leader also consider themselves the leader.</summary>
+    /// <summary>
+    /// The leader is the first reachable member, and every member is reachable in its own view. So all members before the leader also consider themselves the
+    /// leader.
+    /// </summary>
     private void ReportReached(ClusterEvent.CurrentClusterState state)
     {
         List<int> uids = [.. state.Unreachable.Where(member => HasSeenGossip(member, state)).Select(member => member.UniqueAddress.Uid)];
@@ -105,7 +115,8 @@ internal sealed class DowningActor : HandlerActor
         }
     }
 
-    private bool HasSeenGossip(Member member, ClusterEvent.CurrentClusterState state) => state.SeenBy.Contains(member.Address) || member.Address.Equals(_cluster.SelfAddress);
+    private bool HasSeenGossip(Member member, ClusterEvent.CurrentClusterState state) =>
+        state.SeenBy.Contains(member.Address) || member.Address.Equals(_cluster.SelfAddress);
 
     private List<MemberView> Describe(ClusterEvent.CurrentClusterState state) =>
     [

@@ -15,7 +15,10 @@ internal interface IMembership
     /// <summary>The present members, this node included, in the same order at each call.</summary>
     IEnumerable<ClusterMember> Members { get; }
 
-    /// <summary>Sends the actor a <see cref="ClusterMember"/> for each present member, and another one whenever a member's status changes. Disposing the result ends that.</summary>
+    /// <summary>
+    /// Sends the actor a <see cref="ClusterMember"/> for each present member, and another one whenever a member's status changes. Disposing the result ends
+    /// that.
+    /// </summary>
     IDisposable Subscribe(IActorRef subscriber);
 
     /// <summary>The actor <c>/user/NAME</c> of a node. Messages to it may be lost.</summary>

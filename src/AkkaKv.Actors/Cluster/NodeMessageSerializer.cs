@@ -262,13 +262,16 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             {
                 ViewDigest = manifest == ShardAnnouncementManifest ? reader.ReadInt64() : null,
                 ClusterId = HasMore(reader) ? reader.ReadString() : "",
-                Witness = HasMore(reader) && reader.ReadBoolean() ? new DataNodeEvidence(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64()) : null,
+                Witness = HasMore(reader) && reader.ReadBoolean()
+                    ? new DataNodeEvidence(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64())
+                    : null,
                 AsksForSettings = HasMore(reader) && reader.ReadBoolean(),
                 Zone = HasMore(reader) ? reader.ReadString() : "",
             },
             SettingsManifest => new SettingsUpdate(ReadRequests(reader)),
             MapAskedManifest => new SlotMapRequest(),
-            MapRecalledManifest => new SlotMapResponse(SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A data node's slot map response has no map.")),
+            MapRecalledManifest =>
+                new SlotMapResponse(SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A data node's slot map response has no map.")),
             ShardsManifest => ReadShardsTold(reader),
             PublishedManifest => new MessagePublished(ReadBytes(reader), ReadBytes(reader), reader.ReadString(), reader.ReadBoolean()),
             StatusManifest => new DataNodeStatus(
@@ -282,7 +285,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 Zone = HasMore(reader) ? reader.ReadString() : null,
             },
             AtWorkManifest => new KeyspaceBusyNotice(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
-            MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(), reader.ReadInt64()) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
+            MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(),
+                reader.ReadInt64()) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
             ViewAskedManifest => new SentinelViewRequest { OutlookVersion = HasMore(reader) ? reader.ReadInt32() : 0 },
             ViewManifest => new SentinelView(Encoding.UTF8.GetString(ReadCompressed(reader))),
             LeavesManifest => new HandoverNotice(reader.ReadString()),
@@ -408,13 +412,16 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private static OtherClusterNotice ReadOtherCluster(BinaryReader reader)
     {
         var other = new OtherClusterNotice(reader.ReadInt32());
-        return HasMore(reader) ? other with { Rank = new ClusterRank(reader.ReadInt32(), other.MemberCount, reader.ReadString()), Uid = reader.ReadInt32() } : other;
+        return HasMore(reader)
+            ? other with { Rank = new ClusterRank(reader.ReadInt32(), other.MemberCount, reader.ReadString()), Uid = reader.ReadInt32() }
+            : other;
     }
 
     private static RebalanceRequest ReadShareAsked(BinaryReader reader)
     {
         var (share, version) = (new RebalanceMove(reader.ReadString(), reader.ReadString(), reader.ReadDouble()), reader.ReadInt64());
-        return new RebalanceRequest(share with { Weights = HasMore(reader) ? new LoadWeights(reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble()) : null }, version);
+        return new RebalanceRequest(
+            share with { Weights = HasMore(reader) ? new LoadWeights(reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble()) : null }, version);
     }
 
     /// <summary>A view of many masters exceeds the remoting frame size, and is repetitive enough to compress well.</summary>

@@ -10,7 +10,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary><c>/user/seeds</c>: detects that this node was removed from its cluster, or that the cluster has split in two. Akka repairs neither. The node asks seed nodes and sentinels whether it is a member in their view; they answer only if it is not.</summary>
+/// <summary>
+/// <c>/user/seeds</c>: detects that this node was removed from its cluster, or that the cluster has split in two. Akka repairs neither. The node asks seed
+/// nodes and sentinels whether it is a member in their view; they answer only if it is not.
+/// </summary>
 /// <remarks>Where the <see cref="RejoinPolicy"/> says so the node downs itself, and <see cref="LifeCycle.RejoinLoop"/> joins again.</remarks>
 internal sealed class SeedWatch : HandlerActor, IWithTimers
 {
@@ -94,7 +97,8 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
 
         // Members are queried round-robin, which keeps an idle cluster cheap.
         var known = _seeds.Union(_sentinelsSeenAt.Keys).Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
-        foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_refusals.Keys).Union(_strangers))
+        foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_refusals.Keys)
+            .Union(_strangers))
         {
             _membership.At(address, Self.Path.Name).Tell(new MembershipRequest(_cluster.SelfUniqueAddress.Uid) { IsStranger = !IsMember(address) }, Self);
         }
@@ -181,11 +185,13 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         }
         else if (RejoinPolicy.JoinsOtherCluster(answers, own, other))
         {
-            Rejoin(node, $"Node {node} is in another cluster (size {other.MemberCount}): this node leaves its own (size {own.MemberCount}) and joins the other");
+            Rejoin(
+                node, $"Node {node} is in another cluster (size {other.MemberCount}): this node leaves its own (size {own.MemberCount}) and joins the other");
         }
         else if (answers == AnswersBeforeError)
         {
-            _log.Error("There are two clusters: node {0} is in one of {1}, this node in one of {2}. Restart the nodes of the smaller one", node, other.MemberCount, own.MemberCount);
+            _log.Error("There are two clusters: node {0} is in one of {1}, this node in one of {2}. Restart the nodes of the smaller one", node,
+                other.MemberCount, own.MemberCount);
         }
     }
 
@@ -202,7 +208,10 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         _cluster.Down(node);
     }
 
-    /// <summary>A node of an earlier version refuses a removed member for days, and so never answers it. Later versions refuse it only until Akka next prunes its list, within a second or two.</summary>
+    /// <summary>
+    /// A node of an earlier version refuses a removed member for days, and so never answers it. Later versions refuse it only until Akka next prunes its list,
+    /// within a second or two.
+    /// </summary>
     private void OnQuarantined(ThisActorSystemQuarantinedEvent quarantined)
     {
         var node = quarantined.RemoteAddress;
@@ -230,7 +239,8 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
 
     private bool IsMember(Address address) => _cluster.State.Members.Any(member => member.Address.Equals(address) && !IsDown(member));
 
-    private bool IsMember(Address address, int uid) => _cluster.State.Members.Any(member => member.Address.Equals(address) && member.UniqueAddress.Uid == uid && !IsDown(member));
+    private bool IsMember(Address address, int uid) =>
+        _cluster.State.Members.Any(member => member.Address.Equals(address) && member.UniqueAddress.Uid == uid && !IsDown(member));
 
     /// <summary>Akka removes a downed member only while it is unreachable, so a member that has joined another cluster can stay in the list.</summary>
     private static bool IsDown(Member member) => member.Status == MemberStatus.Down;

@@ -29,7 +29,8 @@ internal sealed class ActorClusterLinks(IActorContext context, IActorRef? sender
     public IMailbox At(HostPort node, string actorName) => _membership.At(AddressOf(node), actorName).AsMailbox(sender);
 
     /// <summary>The reverse of <see cref="NodeAddresses.ToHostPort"/>.</summary>
-    public Address AddressOf(HostPort node) => node.Host.Length == 0 ? _local : new Address(_membership.SelfAddress.Protocol, _local.System, node.Host, node.Port);
+    public Address AddressOf(HostPort node) =>
+        node.Host.Length == 0 ? _local : new Address(_membership.SelfAddress.Protocol, _local.System, node.Host, node.Port);
 }
 
 /// <summary>Translates Akka's addresses. All nodes of a cluster have the same protocol and system name.</summary>

@@ -3,7 +3,10 @@ using Akka.Event;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>An actor's log. It reads the event stream's current level, so <c>CONFIG SET loglevel</c> applies at once; Akka's own adapters keep the level at which they were created.</summary>
+/// <summary>
+/// An actor's log. It reads the event stream's current level, so <c>CONFIG SET loglevel</c> applies at once; Akka's own adapters keep the level at which they
+/// were created.
+/// </summary>
 internal sealed class ActorLog(LoggingBus bus, string source, Type type) : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
 {
     /// <inheritdoc/>
@@ -32,5 +35,6 @@ internal sealed class ActorLog(LoggingBus bus, string source, Type type) : Loggi
 internal static class ActorLogExtensions
 {
     /// <summary>The log of this context's actor.</summary>
-    public static ILoggingAdapter GetActorLog(this IActorContext context) => new ActorLog(context.System.EventStream, context.Self.ToString()!, context.Props.Type);
+    public static ILoggingAdapter GetActorLog(this IActorContext context) =>
+        new ActorLog(context.System.EventStream, context.Self.ToString()!, context.Props.Type);
 }

@@ -22,7 +22,8 @@ internal sealed class ActorRequests(ActorSystem system, SerialQueue queue)
     /// <param name="failed">Called if the port cannot be opened, or if <paramref name="listening"/> throws.</param>
     public void OpenPort(IActorRef actor, string section, Action<IPEndPoint?> listening, Action<Exception> failed)
     {
-        var timer = queue.PostAfter(ListenTimeout, () => failed(new TimeoutException($"{section}: the port was not opened within {ListenTimeout.TotalMinutes:0} minutes")));
+        var timer = queue.PostAfter(
+            ListenTimeout, () => failed(new TimeoutException($"{section}: the port was not opened within {ListenTimeout.TotalMinutes:0} minutes")));
         Send<object>(actor, Listen.Instance, answer =>
         {
             timer.Dispose();

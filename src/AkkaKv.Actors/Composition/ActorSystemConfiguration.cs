@@ -20,12 +20,14 @@ internal static class ActorSystemConfiguration
     public const string SentinelDispatcher = "akkakv.sentinel-dispatcher";
 
     /// <summary>The default configuration of every actor system.</summary>
-    internal static Config Defaults => ConfigurationFactory.FromResource("AkkaKv.Actors.Composition.actor-system.conf", typeof(ActorSystemConfiguration).Assembly);
+    internal static Config Defaults =>
+        ConfigurationFactory.FromResource("AkkaKv.Actors.Composition.actor-system.conf", typeof(ActorSystemConfiguration).Assembly);
 
     /// <summary>The configuration of the local actor system, which has no remoting.</summary>
     /// <param name="settings">The settings.</param>
     /// <param name="akka">The user's own settings of Akka.</param>
-    public static Config Local(NodeSettings settings, Config akka) => ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(akka).WithFallback(DefaultsOf(settings));
+    public static Config Local(NodeSettings settings, Config akka) =>
+        ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(akka).WithFallback(DefaultsOf(settings));
 
     /// <summary>The configuration of the actor system that joins the cluster.</summary>
     /// <param name="settings">The settings.</param>
@@ -43,7 +45,10 @@ internal static class ActorSystemConfiguration
             .AppendLine(CultureInfo.InvariantCulture, $"akka.remote.dot-netty.tcp.enable-ssl = {(cluster.Tls ? "on" : "off")}")
             .AppendLine(CultureInfo.InvariantCulture, $"akka.remote.secure-cookie = {Quote(cluster.Secret.Current)}")
             .AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.roles = [{string.Join(", ", Roles(settings).Select(Quote))}]")
-            .AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.seed-nodes = [{string.Join(", ", cluster.Seeds.Concat(contacts.Where(contact => contact != cluster.Reachable)).Distinct().Select(seed => Quote($"{(cluster.Tls ? "akka.ssl.tcp" : "akka.tcp")}://{cluster.Name}@{seed}")))}]");
+            .AppendLine(CultureInfo.InvariantCulture,
+                $"akka.cluster.seed-nodes = "
+                    + $"[{string.Join(", ", cluster.Seeds.Concat(contacts.Where(contact => contact != cluster.Reachable)).Distinct()
+                        .Select(seed => Quote($"{(cluster.Tls ? "akka.ssl.tcp" : "akka.tcp")}://{cluster.Name}@{seed}")))}]");
         // The first seed node starts its own cluster if no seed answers within this timeout. The others only retry, so theirs can be short.
         if (cluster.Seeds is [var first, ..] && first != cluster.Reachable)
         {

@@ -13,7 +13,8 @@ internal sealed class ActorTurnScheduler(IActorRef self, ITimerScheduler timers)
     public void StartTimer(string name, TimeSpan delay, Action work) => timers.StartSingleTimer(name, new Work(this, work), delay);
 
     /// <inheritdoc/>
-    public void StartPeriodicTimer(string name, TimeSpan delay, TimeSpan interval, Action work) => timers.StartPeriodicTimer(name, new Work(this, work), delay, interval);
+    public void StartPeriodicTimer(string name, TimeSpan delay, TimeSpan interval, Action work) =>
+        timers.StartPeriodicTimer(name, new Work(this, work), delay, interval);
 
     /// <inheritdoc/>
     public void CancelTimer(string name) => timers.Cancel(name);

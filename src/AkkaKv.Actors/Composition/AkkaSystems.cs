@@ -21,7 +21,8 @@ namespace AkkaKv.Actors.Composition;
 public sealed class AkkaSystems(Config akka, ILoggerFactory loggers) : IActorSystems
 {
     /// <inheritdoc/>
-    public ActorSystem CreateLocal(NodeSettings settings) => ForwardLog(ActorSystem.Create(settings.Cluster.Name, ActorSystemConfiguration.Local(settings, akka)));
+    public ActorSystem CreateLocal(NodeSettings settings) =>
+        ForwardLog(ActorSystem.Create(settings.Cluster.Name, ActorSystemConfiguration.Local(settings, akka)));
 
     /// <inheritdoc/>
     public ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinState memory)

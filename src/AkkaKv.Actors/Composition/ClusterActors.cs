@@ -17,7 +17,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>The actors that talk to other nodes. They have an actor system of their own, which <see cref="RejoinLoop"/> replaces whenever it ends. A sentinel then starts again from its file.</summary>
+/// <summary>
+/// The actors that talk to other nodes. They have an actor system of their own, which <see cref="RejoinLoop"/> replaces whenever it ends. A sentinel then
+/// starts again from its file.
+/// </summary>
 internal sealed class ClusterActors : IClusterActorSystem
 {
     private readonly NodeContext _context;
@@ -168,7 +171,8 @@ internal sealed class ClusterActors : IClusterActorSystem
             _place = system.ActorOf(PlaceActor.Props(Settings, found, keyspace, _context.Control.Reassign), "place");
         }
 
-        _node = system.ActorOf(NodeActor.Props(_context.Machine, Announcement(Settings) with { Zone = Settings.Zone }, keyspace, _sentinel, router, Settings, _memory), "node");
+        _node = system.ActorOf(
+            NodeActor.Props(_context.Machine, Announcement(Settings) with { Zone = Settings.Zone }, keyspace, _sentinel, router, Settings, _memory), "node");
         if (Settings.Has(RoleSet.Data))
         {
             system.ActorOf(BusyNoticeActor.Props(Settings, keyspace), "pulse");
@@ -184,6 +188,7 @@ internal sealed class ClusterActors : IClusterActorSystem
         var id = settings.Has(RoleSet.Sentinel) ? SentinelIds.Of(settings.Cluster.Name, settings.Name) : "";
         return !settings.HasShards
             ? new NodeAnnouncement([.. ActorSystemConfiguration.Roles(settings)], host, port, id, "")
-            : new NodeAnnouncement([.. ActorSystemConfiguration.Roles(settings)], host, port, id, settings.Has(RoleSet.Data) ? settings.Replication.MasterName : "") { ViewDigest = 0 };
+            : new NodeAnnouncement([.. ActorSystemConfiguration.Roles(settings)], host, port, id,
+                settings.Has(RoleSet.Data) ? settings.Replication.MasterName : "") { ViewDigest = 0 };
     }
 }

@@ -6,7 +6,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Creates and terminates a node's actor systems. Everything that the simulator does differently with Akka is behind this interface. Callbacks may come on any thread.</summary>
+/// <summary>
+/// Creates and terminates a node's actor systems. Everything that the simulator does differently with Akka is behind this interface. Callbacks may come on any
+/// thread.
+/// </summary>
 public interface IActorSystems
 {
     /// <summary>Creates the actor system that lives as long as the node, and connects it to the log.</summary>

@@ -38,7 +38,10 @@ internal sealed class LogForwarder : HandlerActor
     private static bool IsOfAkkaItself(LogEvent e) =>
         e is not Error && e.LogClass.Assembly != typeof(LogForwarder).Assembly && e.LogClass.Namespace?.StartsWith("Akka.", StringComparison.Ordinal) == true;
 
-    /// <summary>Akka.Remote logs several lines, most with a stack trace, for each attempt to reach a node that is down, several times a second. <see cref="AssociationReports"/> logs the reason once instead. Errors about a message are kept, because nothing else reports them.</summary>
+    /// <summary>
+    /// Akka.Remote logs several lines, most with a stack trace, for each attempt to reach a node that is down, several times a second.
+    /// <see cref="AssociationReports"/> logs the reason once instead. Errors about a message are kept, because nothing else reports them.
+    /// </summary>
     private static bool IsAboutConnections(LogEvent e) =>
         (e.LogSource.StartsWith("remoting", StringComparison.Ordinal) || e.LogSource.Contains("/system/endpointManager", StringComparison.Ordinal))
         && (e is not Error || e.Cause?.GetType().Name.StartsWith("Endpoint", StringComparison.Ordinal) == true);

@@ -18,7 +18,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Composes a node from its settings: a local actor system with the data and the router, and in a cluster the <see cref="ClusterActors"/> beside it.</summary>
+/// <summary>
+/// Composes a node from its settings: a local actor system with the data and the router, and in a cluster the <see cref="ClusterActors"/> beside it.
+/// </summary>
 internal sealed class NodeActors(NodeContext context) : INodeActors
 {
     private readonly NodeSettings _settings = context.Settings;
@@ -91,7 +93,8 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         void Finish()
         {
             Secrets = new SecretReloader(_settings.SecretFiles, context.Files, Log);
-            Certificates = new CertificateReloader(tls, [.. _settings.SecretFiles.Where(file => file is { IsKeyPassword: true, IsPipe: false })], context.Files, context.Machine, Log);
+            Certificates = new CertificateReloader(
+                tls, [.. _settings.SecretFiles.Where(file => file is { IsKeyPassword: true, IsPipe: false })], context.Files, context.Machine, Log);
             Certificates.Start();
             AreStarted = true;
             listening();
@@ -183,7 +186,8 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         var inForce = EngineConfiguration.Of(_settings);
         inForce.MaxClients = OpenFileLimit.FitAtStart(context.Machine.Process, inForce.MaxClients, Log);
         Keyspace = Local.ActorOf(
-            KeyspaceActor.Props(_settings, inForce, tls, traffic, desk, _fence, context.Control.Stop, context.Control.Join).WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "keyspace");
+            KeyspaceActor.Props(_settings, inForce, tls, traffic, desk, _fence, context.Control.Stop, context.Control.Join)
+                .WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "keyspace");
         var gateway = _gateway = Local.ActorOf(GatewayActor.Props(_settings.Gateway, inForce, tls, Keyspace, traffic, desk), "gateway");
         Requests.OpenPort(gateway, "akkakv.gateway", NoteEndPoint(next), failed);
     }
@@ -196,8 +200,10 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
             return;
         }
 
-        var maxClients = OpenFileLimit.FitAtStart(context.Machine.Process, _settings.Router.MaxClients, Log, socketsPerClient: 1 + Math.Max(1, _settings.Shards.Count));
-        Router = Local.ActorOf(RouterActor.Props(_settings.Router with { MaxClients = maxClients }, tls, _settings.HasShards, _settings.Cluster.Secret), "router");
+        var maxClients = OpenFileLimit.FitAtStart(
+            context.Machine.Process, _settings.Router.MaxClients, Log, socketsPerClient: 1 + Math.Max(1, _settings.Shards.Count));
+        Router = Local.ActorOf(
+            RouterActor.Props(_settings.Router with { MaxClients = maxClients }, tls, _settings.HasShards, _settings.Cluster.Secret), "router");
         Requests.OpenPort(Router, "akkakv.router", NoteEndPoint(next), failed);
     }
 

@@ -13,7 +13,8 @@ namespace AkkaKv.Actors.Composition;
 /// <param name="Queue">The life cycle's queue, on which all composition runs.</param>
 /// <param name="Control">How actors stop the node.</param>
 /// <param name="Status">Collects the cluster status that the node's ports serve to operators.</param>
-internal sealed record NodeContext(NodeSettings Settings, Machine Machine, IActorSystems Systems, SerialQueue Queue, INodeControl Control, StatusCollector Status)
+internal sealed record NodeContext(
+    NodeSettings Settings, Machine Machine, IActorSystems Systems, SerialQueue Queue, INodeControl Control, StatusCollector Status)
 {
     /// <summary>Polls the node's secret and certificate files until its actors end.</summary>
     public FileWatcher Files { get; } = new(Machine.Disk, Machine.Workers);

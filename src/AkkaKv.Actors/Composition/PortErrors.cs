@@ -17,7 +17,8 @@ internal static class PortErrors
     {
         if (Find<PortException>(error) is { } port)
         {
-            return new NodeStartException($"{section}.{port.Setting}: cannot listen on {new HostPort(port.Host, port.Port)}: {Explain((SocketException)port.InnerException!)}", error);
+            return new NodeStartException(
+                $"{section}.{port.Setting}: cannot listen on {new HostPort(port.Host, port.Port)}: {Explain((SocketException)port.InnerException!)}", error);
         }
 
         return Find<UnixSocketException>(error) is { } unix ? new NodeStartException($"{section}.unix-socket: {unix.Message}", error) : error;

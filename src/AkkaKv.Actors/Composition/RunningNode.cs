@@ -6,7 +6,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>One run of a node from start to stop: its actors, driven by a <see cref="NodeLifeCycle"/>. The methods return at once and are thread-safe; results go to the listener.</summary>
+/// <summary>
+/// One run of a node from start to stop: its actors, driven by a <see cref="NodeLifeCycle"/>. The methods return at once and are thread-safe; results go to the
+/// listener.
+/// </summary>
 public sealed class RunningNode : INodeControl
 {
     private readonly SerialQueue _queue;

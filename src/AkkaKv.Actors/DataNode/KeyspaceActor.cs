@@ -16,7 +16,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.DataNode;
 
-/// <summary><c>/user/keyspace</c>: runs a <see cref="DataNodeCore"/>. Its dispatcher is inline, so a batch of requests is executed on the thread that delivers it.</summary>
+/// <summary>
+/// <c>/user/keyspace</c>: runs a <see cref="DataNodeCore"/>. Its dispatcher is inline, so a batch of requests is executed on the thread that delivers it.
+/// </summary>
 internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
 {
     private readonly Action _shutdown;
@@ -32,7 +34,8 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
     public KeyspaceActor(NodeSettings settings, TrafficCounters traffic, DataNodeSetup setup, Action shutdown, Action<ClusterMembership> joined)
     {
         (_shutdown, _joined) = (shutdown, joined);
-        _node = new DataNodeCore(new DataNodeContext(settings, Context.GetMachine(), Context.GetActorLog().AsLog(), traffic, this) { Status = StatusCollector.Of(Context) }, setup);
+        _node = new DataNodeCore(
+            new DataNodeContext(settings, Context.GetMachine(), Context.GetActorLog().AsLog(), traffic, this) { Status = StatusCollector.Of(Context) }, setup);
     }
 
     /// <inheritdoc/>
@@ -54,7 +57,8 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
 
     /// <summary>The actor's props; see the constructor and <see cref="DataNodeSetup"/>. Use them with the inline dispatcher.</summary>
     public static Props Props(
-        NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, BusyScriptResponder desk, WriteFence? fence, Action shutdown, Action<ClusterMembership> joined)
+        NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, BusyScriptResponder desk, WriteFence? fence, Action shutdown,
+        Action<ClusterMembership> joined)
     {
         var setup = new DataNodeSetup(inForce, tls, desk, fence);
         return Akka.Actor.Props.Create(() => new KeyspaceActor(settings, traffic, setup, shutdown, joined));

@@ -3,7 +3,10 @@ using AkkaKv.Actors.Composition;
 
 namespace AkkaKv.Actors.Dispatch;
 
-/// <summary>An actor with a handler for each message type, like Akka's <see cref="ReceiveActor"/>. That class compiles its handlers at run time, which costs a twelfth of a node's start time; this one calls them directly.</summary>
+/// <summary>
+/// An actor with a handler for each message type, like Akka's <see cref="ReceiveActor"/>. That class compiles its handlers at run time, which costs a twelfth
+/// of a node's start time; this one calls them directly.
+/// </summary>
 public abstract class HandlerActor : UntypedActor
 {
     private readonly List<(Type Type, Action<object> Handle)> _handlers = [];
@@ -12,7 +15,9 @@ public abstract class HandlerActor : UntypedActor
     /// <summary>Registers the handler for a message type. If several handlers match, the first one registered wins.</summary>
     protected void Receive<T>(Action<T> handler) => _handlers.Add((typeof(T), message => handler((T)message)));
 
-    /// <summary>Whether the actor keeps running with its state after a handler has thrown. Otherwise Akka restarts it, which closes its ports and connections.</summary>
+    /// <summary>
+    /// Whether the actor keeps running with its state after a handler has thrown. Otherwise Akka restarts it, which closes its ports and connections.
+    /// </summary>
     private protected virtual bool SurvivesExceptions => false;
 
     /// <summary>Called after a handler has thrown and the actor keeps running.</summary>
@@ -47,5 +52,6 @@ public abstract class HandlerActor : UntypedActor
         }
     }
 
-    private Action<object>? FindHandler(Type type) => _handlers.Find(handler => handler.Type.IsAssignableFrom(type)).Handle is { } found ? _handlerByType[type] = found : null;
+    private Action<object>? FindHandler(Type type) =>
+        _handlers.Find(handler => handler.Type.IsAssignableFrom(type)).Handle is { } found ? _handlerByType[type] = found : null;
 }

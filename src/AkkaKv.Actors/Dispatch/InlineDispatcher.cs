@@ -5,8 +5,15 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Dispatch;
 
-/// <summary>Runs an idle mailbox on the thread that sends it a message; a busy mailbox is left to the thread that is already running it. So a batch that arrives on a socket thread is executed there, without a thread hop, and two threads never run the same actor at once.</summary>
-/// <remarks>A mailbox that is scheduled while this thread is already running one (an actor sends to another inline actor, or a mailbox has used up its throughput) waits in a per-thread queue, so the stack stays flat. After <see cref="BorrowedMax"/> the remaining mailboxes go to the thread pool, because the borrowed thread has its own sockets to serve: a connection that always delivers the next batch before the last is done would starve them.</remarks>
+/// <summary>
+/// Runs an idle mailbox on the thread that sends it a message; a busy mailbox is left to the thread that is already running it. So a batch that arrives on a
+/// socket thread is executed there, without a thread hop, and two threads never run the same actor at once.
+/// </summary>
+/// <remarks>
+/// A mailbox that is scheduled while this thread is already running one (an actor sends to another inline actor, or a mailbox has used up its throughput) waits
+/// in a per-thread queue, so the stack stays flat. After <see cref="BorrowedMax"/> the remaining mailboxes go to the thread pool, because the borrowed thread
+/// has its own sockets to serve: a connection that always delivers the next batch before the last is done would starve them.
+/// </remarks>
 public sealed class InlineDispatcher : MessageDispatcher
 {
     /// <summary>How long a borrowed thread processes further messages before it hands the rest to the thread pool.</summary>
@@ -25,7 +32,10 @@ public sealed class InlineDispatcher : MessageDispatcher
         _neverWaits = configurator.Config.GetBoolean("never-waits");
     }
 
-    /// <summary>Excludes the calling thread from borrowing: the messages it sends are handled on the thread pool. For threads that must stay responsive, such as the scheduler's, because a borrowed thread may also have to run a slow batch from another thread.</summary>
+    /// <summary>
+    /// Excludes the calling thread from borrowing: the messages it sends are handled on the thread pool. For threads that must stay responsive, such as the
+    /// scheduler's, because a borrowed thread may also have to run a slow batch from another thread.
+    /// </summary>
     public static void ExcludeThisThread() => InlineActorPolicy.Forbid();
 
     /// <inheritdoc/>
@@ -89,7 +99,9 @@ public sealed class InlineDispatcher : MessageDispatcher
     }
 }
 
-/// <summary>Makes the <see cref="InlineDispatcher"/> selectable in HOCON: <c>type = "AkkaKv.Actors.Dispatch.InlineDispatcherConfigurator, AkkaKv.Actors"</c>.</summary>
+/// <summary>
+/// Makes the <see cref="InlineDispatcher"/> selectable in HOCON: <c>type = "AkkaKv.Actors.Dispatch.InlineDispatcherConfigurator, AkkaKv.Actors"</c>.
+/// </summary>
 public sealed class InlineDispatcherConfigurator : MessageDispatcherConfigurator
 {
     private readonly InlineDispatcher _instance;

@@ -7,7 +7,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Dispatch;
 
-/// <summary>Runs a sentinel's actor, or the node actor of a sentinel. Heartbeats are only forwarded, so they are handled on the sender's thread. Any other message may wait for a disk, DNS or a new process, so while one may be in the mailbox the actor runs on the thread pool.</summary>
+/// <summary>
+/// Runs a sentinel's actor, or the node actor of a sentinel. Heartbeats are only forwarded, so they are handled on the sender's thread. Any other message may
+/// wait for a disk, DNS or a new process, so while one may be in the mailbox the actor runs on the thread pool.
+/// </summary>
 internal sealed class SentinelDispatcher : MessageDispatcher
 {
     private readonly ThreadLocal<InlineDispatcher.Trampoline> _trampoline = new(() => new InlineDispatcher.Trampoline());

@@ -7,12 +7,19 @@ using AkkaKv.Actors.Remoting;
 
 namespace AkkaKv.Actors.Dispatch;
 
-/// <summary>The actor system's scheduler: one thread that sleeps until the next entry of a heap is due. Akka's own scheduler wakes at every tick, which dominates the CPU use of an idle node. Timers whose interval is a multiple of the 50 ms beat are aligned to fire together: each remoting connection has its own timers, and a wake-up costs far more than the work done in it.</summary>
+/// <summary>
+/// The actor system's scheduler: one thread that sleeps until the next entry of a heap is due. Akka's own scheduler wakes at every tick, which dominates the
+/// CPU use of an idle node. Timers whose interval is a multiple of the 50 ms beat are aligned to fire together: each remoting connection has its own timers,
+/// and a wake-up costs far more than the work done in it.
+/// </summary>
 public sealed class SleepingScheduler : SchedulerBase, IDisposable
 {
     private static readonly long Beat = TimeSpan.FromMilliseconds(50).Ticks;
 
-    /// <summary>The cores count whole milliseconds, so their timers fall due up to this long after a beat. The scheduler delays its beat by the same time, so that all fire in one wake-up.</summary>
+    /// <summary>
+    /// The cores count whole milliseconds, so their timers fall due up to this long after a beat. The scheduler delays its beat by the same time, so that all
+    /// fire in one wake-up.
+    /// </summary>
     private static readonly long Lag = TimeSpan.FromMilliseconds(1.25).Ticks;
 
     /// <summary>A timer for which <see cref="IsIdle"/> is true still fires once per this interval.</summary>
@@ -63,7 +70,8 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         Add(delay, null, () => receiver.Tell(message, sender), cancelable);
 
     /// <inheritdoc/>
-    protected override void InternalScheduleTellRepeatedly(TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef? sender, ICancelable? cancelable)
+    protected override void InternalScheduleTellRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef? sender, ICancelable? cancelable)
     {
         var toldIn = -1L;
         Add(initialDelay, interval, Tell, cancelable);
@@ -106,7 +114,9 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
             }
 
             long dueTicks = Monotonic().Ticks + delay.Ticks;
-            bool joinsBeat = interval is { Ticks: > 0 } repeated ? repeated.Ticks % Beat == 0 : delay.Ticks >= Beat / 2 && OnBeat(dueTicks, Beat) - dueTicks <= 2 * Lag;
+            bool joinsBeat = interval is { Ticks: > 0 } repeated
+                ? repeated.Ticks % Beat == 0
+                : delay.Ticks >= Beat / 2 && OnBeat(dueTicks, Beat) - dueTicks <= 2 * Lag;
             Enqueue(entry, joinsBeat ? OnBeat(dueTicks, Beat) : dueTicks);
         }
     }
@@ -114,7 +124,10 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
     /// <summary>The processes of one machine share its clock and therefore the beat: a node's timers fire when the sentinels' PINGs wake it anyway.</summary>
     private static long OnBeat(long dueTicks, long beat) => (((dueTicks - Lag + beat - 1) / beat) * beat) + Lag;
 
-    /// <summary>Counts from the previous due time, so the rate does not drift. A timer that fires once or several times a second is aligned with the others like it, by making one interval up to 50 % longer or shorter.</summary>
+    /// <summary>
+    /// Counts from the previous due time, so the rate does not drift. A timer that fires once or several times a second is aligned with the others like it, by
+    /// making one interval up to 50 % longer or shorter.
+    /// </summary>
     private static long NextDue(long dueTicks, long interval) => interval > 0 && interval % Beat == 0 && TimeSpan.TicksPerSecond % interval == 0
         ? OnBeat(Math.Max(dueTicks + (interval / 2), Monotonic().Ticks), interval)
         : Math.Max(dueTicks + interval, Monotonic().Ticks);

@@ -45,7 +45,8 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>The actor's props.</summary>
-    public static Props Props(NodeSettings settings, WriteFence fence) => Akka.Actor.Props.Create(() => new LeaseActor(settings, fence)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
+    public static Props Props(NodeSettings settings, WriteFence fence) =>
+        Akka.Actor.Props.Create(() => new LeaseActor(settings, fence)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
 
     /// <inheritdoc/>
     protected override void PreStart()

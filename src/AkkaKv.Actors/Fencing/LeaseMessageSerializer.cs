@@ -7,8 +7,8 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Actors.Fencing;
 
 /// <summary>
-/// The binary layouts of <see cref="LeaseMessage"/>: fields in the order of the record, integers little-endian, strings as UTF-8 with a 7-bit encoded length. The
-/// manifest picks a layout from a closed set; it is never turned into a type.
+/// The binary layouts of <see cref="LeaseMessage"/>: fields in the order of the record, integers little-endian, strings as UTF-8 with a 7-bit encoded length.
+/// The manifest picks a layout from a closed set; it is never turned into a type.
 /// </summary>
 public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
@@ -94,7 +94,8 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
     /// <inheritdoc/>
     public override object FromBinary(byte[] bytes, string manifest)
     {
-        if (manifest is not (RequestManifest or QuorumRequestManifest or ReturnedManifest or HandoverManifest or QuorumHandoverManifest or GrantManifest or QuorumGrantManifest or ShardGrantManifest))
+        if (manifest is not (RequestManifest or QuorumRequestManifest or ReturnedManifest or HandoverManifest or QuorumHandoverManifest or GrantManifest
+            or QuorumGrantManifest or ShardGrantManifest))
         {
             throw new ArgumentException($"Unknown message about leases '{manifest}'.", nameof(manifest));
         }
@@ -107,9 +108,15 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
             HandoverManifest => new HandoverRequest(masterName, runId, term),
             QuorumHandoverManifest => new HandoverRequest(masterName, runId, term) { LacksData = true },
             RequestManifest => ReadEnd(reader, ReadRequest(reader, masterName, runId, term)),
-            QuorumRequestManifest => ReadEnd(reader, ReadRequest(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), Establishes = reader.ReadBoolean() }),
+            QuorumRequestManifest =>
+                ReadEnd(reader, ReadRequest(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), Establishes = reader.ReadBoolean() }),
             GrantManifest => ReadGrant(reader, masterName, runId, term),
-            ShardGrantManifest => ReadGrant(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), IsEstablished = reader.ReadBoolean(), SlotMap = reader.ReadInt64() },
+            ShardGrantManifest => ReadGrant(reader, masterName, runId, term) with
+            {
+                Epoch = reader.ReadInt64(),
+                IsEstablished = reader.ReadBoolean(),
+                SlotMap = reader.ReadInt64(),
+            },
             _ => ReadGrant(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), IsEstablished = reader.ReadBoolean() },
         };
     }
@@ -117,7 +124,8 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
     private static LeaseRequest ReadRequest(BinaryReader reader, string masterName, string runId, int term) =>
         new(masterName, runId, term, reader.ReadInt64(), new HostPort(reader.ReadString(), reader.ReadInt32()), reader.ReadBoolean());
 
-    private static LeaseRequest ReadEnd(BinaryReader reader, LeaseRequest request) => request with { Beacon = TrailingField.Read(reader), ClusterId = TrailingField.Read(reader) };
+    private static LeaseRequest ReadEnd(BinaryReader reader, LeaseRequest request) =>
+        request with { Beacon = TrailingField.Read(reader), ClusterId = TrailingField.Read(reader) };
 
     private static LeaseGrant ReadGrant(BinaryReader reader, string masterName, string runId, int term) =>
         new(masterName, runId, term, reader.ReadInt64(), reader.ReadString(), reader.ReadInt64(), reader.ReadInt32());

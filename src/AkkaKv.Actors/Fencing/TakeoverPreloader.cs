@@ -11,24 +11,30 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Actors.Fencing;
 
 /// <summary>Loads the code that a replica first runs when it becomes the master, without running it.</summary>
-/// <remarks>The runtime links even precompiled code at its first call. Unprepared, that takes a new master longer than the takeover itself. A type that is missing here only costs time.</remarks>
+/// <remarks>
+/// The runtime links even precompiled code at its first call. Unprepared, that takes a new master longer than the takeover itself. A type that is missing here
+/// only costs time.
+/// </remarks>
 internal static class TakeoverPreloader
 {
-    private const BindingFlags Declared = BindingFlags.DeclaredOnly | BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
+    private const BindingFlags Declared = BindingFlags.DeclaredOnly | BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public
+        | BindingFlags.NonPublic;
 
     private static readonly Type[] NodeTypes =
     [
         typeof(ReplicationController), typeof(ReplicationRole), typeof(FollowedMaster), typeof(ReplicationHistory),
         typeof(LeaseKeeper), typeof(WriteLease), typeof(LeaseMessageSerializer), typeof(WriteFence), typeof(MasterWriteGuard),
         typeof(ShardQuorum), typeof(QuorumLeadership), typeof(QuorumMemberHello), typeof(MemberDiagnostics), typeof(MemberStateJournal),
-        typeof(ReplicaRequests), typeof(ReplicaHandshake), typeof(AttachedReplicas), typeof(AttachedReplica), typeof(ReplicaFeeder), typeof(ReplicaSession), typeof(ReplicaRoster),
+        typeof(ReplicaRequests), typeof(ReplicaHandshake), typeof(AttachedReplicas), typeof(AttachedReplica), typeof(ReplicaFeeder), typeof(ReplicaSession),
+        typeof(ReplicaRoster),
         typeof(OutgoingReplicationStream), typeof(ClientConnection), typeof(HeldReplies), typeof(RequestRound),
     ];
 
     /// <summary>By name, because they are internal to their assembly.</summary>
     private static readonly string[] CommandTypes =
     [
-        "Handlers.Transactions.TransactionCommands", "Handlers.Server.ReplicationCommands", "Handlers.Connection.ClientKillCommand", "Handlers.Connection.ClientFilter",
+        "Handlers.Transactions.TransactionCommands", "Handlers.Server.ReplicationCommands", "Handlers.Connection.ClientKillCommand",
+        "Handlers.Connection.ClientFilter",
         "Handlers.Connection.RoutedClientCommand", "Handlers.Connection.TrustedRouterCommands", "Sessions.RouterSessions", "Sessions.Transaction",
         "Execution.CommandRunner", "Execution.Propagation", "Execution.BlockedSessions", "Execution.ShardSettings", "Scripts.SharedScripts", "Host.HostEvents",
     ];

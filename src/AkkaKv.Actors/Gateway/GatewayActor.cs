@@ -9,7 +9,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Gateway;
 
-/// <summary><c>/user/gateway</c>: the data node's RESP port and Unix socket. It accepts and counts connections, and closes them when it stops. Requests go from the socket's thread directly to the keyspace actor.</summary>
+/// <summary>
+/// <c>/user/gateway</c>: the data node's RESP port and Unix socket. It accepts and counts connections, and closes them when it stops. Requests go from the
+/// socket's thread directly to the keyspace actor.
+/// </summary>
 public sealed class GatewayActor : HandlerActor
 {
     private readonly ClientPorts _ports;
@@ -37,7 +40,8 @@ public sealed class GatewayActor : HandlerActor
     private protected override bool SurvivesExceptions => true;
 
     /// <summary>The actor's props; see the constructor.</summary>
-    public static Props Props(GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyScriptResponder desk) =>
+    public static Props Props(
+        GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyScriptResponder desk) =>
         Akka.Actor.Props.Create(() => new GatewayActor(settings, inForce, tls, keyspace, traffic, desk));
 
     /// <inheritdoc/>

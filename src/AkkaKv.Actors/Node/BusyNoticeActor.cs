@@ -11,7 +11,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;
 
-/// <summary><c>/user/pulse</c>: tells the sentinels that a data node is alive while its keyspace or socket thread is too busy to answer PING. It sends nothing otherwise.</summary>
+/// <summary>
+/// <c>/user/pulse</c>: tells the sentinels that a data node is alive while its keyspace or socket thread is too busy to answer PING. It sends nothing
+/// otherwise.
+/// </summary>
 internal sealed class BusyNoticeActor : HandlerActor
 {
     /// <summary>Shorter stalls are not reported: they end before a sentinel notices them.</summary>

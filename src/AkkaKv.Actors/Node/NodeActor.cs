@@ -15,7 +15,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;
 
-/// <summary><c>/user/node</c>: routes messages between this node's actors and the other nodes. Messages from local actors are sent out; messages from other nodes are delivered locally and never forwarded.</summary>
+/// <summary>
+/// <c>/user/node</c>: routes messages between this node's actors and the other nodes. Messages from local actors are sent out; messages from other nodes are
+/// delivered locally and never forwarded.
+/// </summary>
 /// <remarks>No failover waits for this actor: membership finds the peers, and sentinels then talk to each other and to the data nodes directly.</remarks>
 public sealed class NodeActor : HandlerActor, IWithTimers
 {
@@ -95,7 +98,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     /// <summary>The actor's props; see the constructor.</summary>
     /// <exception cref="NodeStartException">The node's cluster record cannot be read.</exception>
-    public static Props Props(Machine machine, NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null, RejoinState? rejoin = null)
+    public static Props Props(Machine machine, NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null,
+        RejoinState? rejoin = null)
     {
         // Read here so that a damaged file fails the node's start, and not only the actor.
         if (ClusterRecordKeeper.IsKeptBy(settings))
@@ -105,7 +109,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
         var props = Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinState()));
 
-        // A sentinel gets a message from every node every second, and forwards it without a thread hop. Not with a keyspace, which would occupy the socket's thread with client requests.
+        // A sentinel gets a message from every node every second, and forwards it without a thread hop. Not with a keyspace, which would occupy the socket's
+        // thread with client requests.
         return keyspace.IsNobody() && !sentinel.IsNobody() ? props.WithDispatcher(ActorSystemConfiguration.SentinelDispatcher) : props;
     }
 
@@ -253,7 +258,9 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
     }
 
-    /// <summary>Messages published at this node's own master arrive by replication. The announcement tells that master to stop sending them here as well.</summary>
+    /// <summary>
+    /// Messages published at this node's own master arrive by replication. The announcement tells that master to stop sending them here as well.
+    /// </summary>
     private void OnPublished(MessagePublished message)
     {
         if (IsFromThisNode)
@@ -279,7 +286,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     }
 
     private void WarnOfDrops(HostPort node, long count) => _log.Warning(
-        "Node {0} cannot keep up with the published messages: {1} were dropped, and its subscribers miss them. Publish less, or use SPUBLISH", _links.AddressOf(node), count);
+        "Node {0} cannot keep up with the published messages: {1} were dropped, and its subscribers miss them. Publish less, or use SPUBLISH",
+        _links.AddressOf(node), count);
 
     private void OnStatus(DataNodeStatus status)
     {
@@ -332,7 +340,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         var credentials = StatusCollector.Of(Context)?.Credentials ?? CredentialOutlook.Fine;
         if (!_sentinel.IsNobody())
         {
-            _ = NodeInspector.TellViewAsync(_sentinel, Sender, byHyperion: question.OutlookVersion == SentinelOutlook.Version && _hyperion.TryUse(), credentials);
+            _ = NodeInspector.TellViewAsync(
+                _sentinel, Sender, byHyperion: question.OutlookVersion == SentinelOutlook.Version && _hyperion.TryUse(), credentials);
         }
     }
 }

@@ -10,7 +10,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;
 
-/// <summary><c>/user/place</c>: runs the <see cref="ShardAssignment"/> and the <see cref="NodeDeparture"/> of a data node whose shard the sentinels choose.</summary>
+/// <summary>
+/// <c>/user/place</c>: runs the <see cref="ShardAssignment"/> and the <see cref="NodeDeparture"/> of a data node whose shard the sentinels choose.
+/// </summary>
 internal sealed class PlaceActor : HandlerActor, IWithTimers
 {
     private readonly NodeDeparture _departure;
@@ -21,7 +23,8 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
         var turns = new ActorTurnScheduler(Self, Timers);
         var links = new ActorClusterLinks(Context, Self);
         var sentinels = new SentinelRefs(links);
-        _departure = new NodeDeparture(settings, shards.LeaveTimeout, sentinels, links, keyspace.AsMailbox(Self), turns, Context.GetMachine(), Context.GetActorLog().AsLog());
+        _departure = new NodeDeparture(
+            settings, shards.LeaveTimeout, sentinels, links, keyspace.AsMailbox(Self), turns, Context.GetMachine(), Context.GetActorLog().AsLog());
         var assignment = new ShardAssignment(settings.IsSpare, _departure, keyspace.AsMailbox(Self), turns, changed);
         Receive<ActorTurnScheduler.Work>(turns.Run);
         Receive<ClusterMember>(member => sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));

@@ -26,4 +26,5 @@ internal sealed class DescribeMaster
 }
 
 /// <summary>A sentinel's own state. Details about each master come from its monitor.</summary>
-internal sealed record SentinelOverview(string Info, IReadOnlyList<IActorRef> Monitors, IReadOnlyList<SentinelEvent> Events, SlotMap? Slots, SentinelOutlook Process);
+internal sealed record SentinelOverview(
+    string Info, IReadOnlyList<IActorRef> Monitors, IReadOnlyList<SentinelEvent> Events, SlotMap? Slots, SentinelOutlook Process);

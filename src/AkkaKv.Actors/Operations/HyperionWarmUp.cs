@@ -5,7 +5,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Operations;
 
-/// <summary>Serialises a sample message in the background before Hyperion is used. Hyperion generates code for its first message, which would hold up votes and leases in remoting for hundreds of milliseconds. The warm-up runs only if the status page is used.</summary>
+/// <summary>
+/// Serialises a sample message in the background before Hyperion is used. Hyperion generates code for its first message, which would hold up votes and leases
+/// in remoting for hundreds of milliseconds. The warm-up runs only if the status page is used.
+/// </summary>
 internal sealed class HyperionWarmUp(ActorSystem system, IWorkers workers, ILog log)
 {
     private bool _hasBegun;
@@ -34,7 +37,8 @@ internal sealed class HyperionWarmUp(ActorSystem system, IWorkers workers, ILog 
         }
         catch (Exception problem)
         {
-            log.Warning("Hyperion does not work in this process, so the sentinels' views travel as JSON. Check akka.actor.serialization-settings.hyperion: {0}", problem.Message);
+            log.Warning("Hyperion does not work in this process, so the sentinels' views travel as JSON. Check akka.actor.serialization-settings.hyperion: {0}",
+                problem.Message);
         }
     }
 }

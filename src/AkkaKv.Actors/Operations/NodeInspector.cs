@@ -6,7 +6,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Operations;
 
-/// <summary>Requests reports from the actors of a node's roles, in parallel. The actor of a role that the node does not have is <see cref="ActorRefs.Nobody"/>.</summary>
+/// <summary>
+/// Requests reports from the actors of a node's roles, in parallel. The actor of a role that the node does not have is <see cref="ActorRefs.Nobody"/>.
+/// </summary>
 internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IActorRef router)
 {
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
@@ -22,7 +24,8 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
     {
         var data = Answer(keyspace, InspectKeyspace);
         var watch = Answer(sentinel, () => InspectSentinel(sentinel, DescribeMaster.Instance));
-        var route = Answer(router, () => AskUntil<RouterReport>(router, DescribeRouter.Instance, (seen, waited) => !seen.Survey.IsPending || waited > ShortWait));
+        var route = Answer(
+            router, () => AskUntil<RouterReport>(router, DescribeRouter.Instance, (seen, waited) => !seen.Survey.IsPending || waited > ShortWait));
         var report = new NodeReport
         {
             Data = await data.ConfigureAwait(false),

@@ -20,11 +20,17 @@ public sealed class NodeQueries(RunningNode node)
         }
 
         var report = await new NodeInspector(actors.Keyspace, actors.Sentinel, actors.Router).InspectAsync().ConfigureAwait(false);
-        return report with { IsStopping = node.State > NodeState.Serving, HasSecretReloadFailed = actors.Secrets is { HasFailed: true }, Tls = actors.Certificates?.Describe() };
+        return report with
+        {
+            IsStopping = node.State > NodeState.Serving,
+            HasSecretReloadFailed = actors.Secrets is { HasFailed: true },
+            Tls = actors.Certificates?.Describe(),
+        };
     }
 
     /// <summary>The views of the cluster's sentinels: a JSON object from each one that answers in time.</summary>
-    public async Task<IReadOnlyList<string>> AskSentinelsAsync() => [.. (await GatherViewsAsync().ConfigureAwait(false)).Select(view => SentinelViewWriter.Write(view).Json)];
+    public async Task<IReadOnlyList<string>> AskSentinelsAsync() =>
+        [.. (await GatherViewsAsync().ConfigureAwait(false)).Select(view => SentinelViewWriter.Write(view).Json)];
 
     /// <summary>The status of the node's cluster.</summary>
     public Task<ClusterStatus> DiagnoseAsync() => node.Status.GetAsync();

@@ -19,7 +19,8 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
     private Task<Round>? _latest;
 
     /// <summary>The state of the certificates and secret files of this process.</summary>
-    public CredentialOutlook Credentials => CredentialOutlook.Of(node.Actors.Certificates?.Describe(), node.Actors.Secrets is { HasFailed: true }, clock.UnixMs());
+    public CredentialOutlook Credentials =>
+        CredentialOutlook.Of(node.Actors.Certificates?.Describe(), node.Actors.Secrets is { HasFailed: true }, clock.UnixMs());
 
     /// <inheritdoc/>
     public (bool ExpiresSoon, bool HasReloadFailed) CredentialWarnings
@@ -42,7 +43,9 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
 
     /// <inheritdoc/>
     public string Describe(bool isRedacted) =>
-        FindRound() is not { IsCompletedSuccessfully: true, Result: var round } ? Section(IStatusSource.Pending) : isRedacted ? round.RedactedSection : round.Section;
+        FindRound() is not { IsCompletedSuccessfully: true, Result: var round } ? Section(IStatusSource.Pending) : isRedacted
+            ? round.RedactedSection
+            : round.Section;
 
     private static string Section(string value) => $"# Status\r\n{IStatusSource.Section}:{value}\r\n";
 
@@ -50,7 +53,8 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
     {
         lock (_gate)
         {
-            if (_latest is null or { IsFaulted: true } or { IsCanceled: true } || (_latest.IsCompletedSuccessfully && clock.MonotonicMs - _latest.Result.EndedAtMs > ReuseMs))
+            if (_latest is null or { IsFaulted: true } or { IsCanceled: true }
+                || (_latest.IsCompletedSuccessfully && clock.MonotonicMs - _latest.Result.EndedAtMs > ReuseMs))
             {
                 _latest = Task.Run(CollectAsync);
             }
@@ -68,7 +72,9 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
         {
             ExpectsSentinels = settings.Cluster.Enabled && (settings.Replication.Fencing || !settings.Has(RoleSet.Data)),
             AwaitsCluster = settings.AwaitedCluster is not null,
-            ShardName = settings.IsSpare || settings.AwaitedCluster is not null ? null : settings.Replication.MasterName is { Length: > 0 } name ? name : settings.Name,
+            ShardName = settings.IsSpare || settings.AwaitedCluster is not null ? null : settings.Replication.MasterName is { Length: > 0 } name
+                ? name
+                : settings.Name,
             Address = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort is > 0 and var port ? port : node.EndPoint?.Port ?? 0),
         });
 

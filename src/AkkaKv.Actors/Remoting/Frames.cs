@@ -34,6 +34,8 @@ internal static class Frames
     public static int LengthOf(ReadOnlySpan<byte> header, int lengthMax)
     {
         var length = BinaryPrimitives.ReadUInt32LittleEndian(header);
-        return length > 0 && length <= lengthMax ? (int)length : throw new InvalidDataException($"a frame of {length} bytes, where at most {lengthMax} are allowed");
+        return length > 0 && length <= lengthMax
+            ? (int)length
+            : throw new InvalidDataException($"a frame of {length} bytes, where at most {lengthMax} are allowed");
     }
 }

@@ -1,6 +1,9 @@
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>While a batch is open, the heartbeat frames that this thread writes are buffered, and then sent in one packet per node: the hellos for a hundred shards wake a peer only once. Nothing may block while it is open.</summary>
+/// <summary>
+/// While a batch is open, the heartbeat frames that this thread writes are buffered, and then sent in one packet per node: the hellos for a hundred shards wake
+/// a peer only once. Nothing may block while it is open.
+/// </summary>
 internal readonly ref struct HeartbeatBatch
 {
     [ThreadStatic]

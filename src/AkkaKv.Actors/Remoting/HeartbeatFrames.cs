@@ -7,8 +7,8 @@ using Akka.Serialization;
 namespace AkkaKv.Actors.Remoting;
 
 /// <summary>
-/// Encodes and delivers the heartbeat frames of one connection: a zero byte, with which no frame of Akka.Remote begins; the line <c>receiver#uid sender#uid serializer manifest</c>;
-/// and the message in its usual layout. Both actors are directly below <c>/user</c>.
+/// Encodes and delivers the heartbeat frames of one connection: a zero byte, with which no frame of Akka.Remote begins; the line <c>receiver#uid sender#uid
+/// serializer manifest</c>; and the message in its usual layout. Both actors are directly below <c>/user</c>.
 /// </summary>
 /// <remarks>A connection sees the same few headers again and again, so each is built or resolved once. Any thread may encode; one at a time delivers.</remarks>
 internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
@@ -19,7 +19,9 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     private volatile Outbound[] _outbound = [];
     private Inbound[] _inbound = [];
 
-    /// <summary>Announces that a node accepts heartbeat frames. Earlier versions read it as Akka.Remote's heartbeat; see <see cref="LinkLiveness.Receipt"/>.</summary>
+    /// <summary>
+    /// Announces that a node accepts heartbeat frames. Earlier versions read it as Akka.Remote's heartbeat; see <see cref="LinkLiveness.Receipt"/>.
+    /// </summary>
     public static ReadOnlySpan<byte> Offer => [0x12, 0x02, 0x08, 0x03, 0x78, 0x02];
 
     /// <summary>Whether a frame is a heartbeat frame.</summary>
@@ -33,13 +35,15 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     {
         foreach (var route in _outbound)
         {
-            if (route.Type == message.GetType() && ReferenceEquals(route.Sender, sender) && route.Uid == uid && route.Receiver == receiver && route.Manifest == route.Serializer.Manifest(message))
+            if (route.Type == message.GetType() && ReferenceEquals(route.Sender, sender) && route.Uid == uid && route.Receiver == receiver
+                && route.Manifest == route.Serializer.Manifest(message))
             {
                 return [.. route.Header, .. route.Serializer.ToBinary(message)];
             }
         }
 
-        if (sender?.Path is not { Address.HasLocalScope: true } from || !CanName(from) || system.Serialization.FindSerializerFor(message) is not SerializerWithStringManifest serializer)
+        if (sender?.Path is not { Address.HasLocalScope: true } from || !CanName(from)
+            || system.Serialization.FindSerializerFor(message) is not SerializerWithStringManifest serializer)
         {
             return null;
         }
@@ -50,7 +54,10 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
         return [.. header, .. serializer.ToBinary(message)];
     }
 
-    /// <summary>Delivers a frame's message to its receiver. As in Akka.Remote, an unreadable message is dropped and the connection stays open: it may come from a later version.</summary>
+    /// <summary>
+    /// Delivers a frame's message to its receiver. As in Akka.Remote, an unreadable message is dropped and the connection stays open: it may come from a later
+    /// version.
+    /// </summary>
     public void Deliver(ReadOnlySpan<byte> frame)
     {
         try
@@ -97,12 +104,14 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
             return null;
         }
 
-        var route = new Inbound(frame[..(end + 1)].ToArray(), receiver, system.Provider.ResolveActorRef($"{node}/user/{from}"), int.Parse(serializer, CultureInfo.InvariantCulture), manifest);
+        var route = new Inbound(frame[..(end + 1)].ToArray(), receiver, system.Provider.ResolveActorRef($"{node}/user/{from}"),
+            int.Parse(serializer, CultureInfo.InvariantCulture), manifest);
         _inbound = [.. _inbound.TakeLast(RoutesMax), route];
         return route;
     }
 
-    private sealed record Outbound(string Receiver, long Uid, IActorRef Sender, Type Type, SerializerWithStringManifest Serializer, string Manifest, byte[] Header);
+    private sealed record Outbound(
+        string Receiver, long Uid, IActorRef Sender, Type Type, SerializerWithStringManifest Serializer, string Manifest, byte[] Header);
 
     private sealed record Inbound(byte[] Header, IActorRef Receiver, IActorRef Sender, int Serializer, string Manifest)
     {

@@ -2,8 +2,13 @@ using Akka.Actor;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>Sends messages to one other node. Heartbeat messages are written straight to Akka.Remote's connection, because its five actors and three envelopes cost several times as much as the rest of the delivery. All others go through Akka.Remote, which also opens the connections. Thread-safe.</summary>
-/// <remarks>Messages keep their order. After one has gone through Akka.Remote, all do, until the other node has answered a probe that was sent after the last of them.</remarks>
+/// <summary>
+/// Sends messages to one other node. Heartbeat messages are written straight to Akka.Remote's connection, because its five actors and three envelopes cost
+/// several times as much as the rest of the delivery. All others go through Akka.Remote, which also opens the connections. Thread-safe.
+/// </summary>
+/// <remarks>
+/// Messages keep their order. After one has gone through Akka.Remote, all do, until the other node has answered a probe that was sent after the last of them.
+/// </remarks>
 internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 {
     /// <summary>Not a multiple of the scheduler's beat, so that the probe is sent between two heartbeats.</summary>
@@ -25,7 +30,10 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
     /// <summary>One actor directly below the node's <c>/user</c>.</summary>
     public ICanTell At(IActorRef actor) => new Target(this, actor.Path.Name, actor);
 
-    /// <summary>Called when a new connection has opened. Akka.Remote may switch to it, so the next message goes through Akka.Remote to find out. Returns the codec for the connection's frames.</summary>
+    /// <summary>
+    /// Called when a new connection has opened. Akka.Remote may switch to it, so the next message goes through Akka.Remote to find out. Returns the codec for
+    /// the connection's frames.
+    /// </summary>
     public HeartbeatFrames OnOpened()
     {
         Volatile.Write(ref _connection, null);
@@ -72,7 +80,8 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
         }
         catch (AskTimeoutException)
         {
-            // When two nodes connect to each other simultaneously and one attempt times out, Akka.Remote may drop everything from the other connection until that is closed.
+            // When two nodes connect to each other simultaneously and one attempt times out, Akka.Remote may drop everything from the other connection until
+            // that is closed.
             connection.Abort();
         }
         finally

@@ -15,7 +15,8 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
 
     /// <summary>Whether a message is sent in heartbeat frames: the small periodic messages, and the failover messages that are interleaved with them.</summary>
     public static bool Carries(object message) =>
-        message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or HandoverNotice or KeyspaceBusyNotice or ShardLoadReport or MembershipRequest;
+        message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or HandoverNotice or KeyspaceBusyNotice or ShardLoadReport
+            or MembershipRequest;
 
     /// <summary>The link to a node, by the address that its actors have.</summary>
     public HeartbeatLink To(Address node) => _links.GetOrAdd(node, static (node, system) => new HeartbeatLink(system, node), system);

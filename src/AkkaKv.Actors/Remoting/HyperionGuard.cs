@@ -7,12 +7,13 @@ using Hyperion;
 namespace AkkaKv.Actors.Remoting;
 
 /// <summary>
-/// Checks a message in Hyperion's format before Hyperion reads it. Hyperion's own filter is not enough: it allocates whatever a length says, also that of a type's name, nests without limit, and
-/// remembers each name that it has refused.
+/// Checks a message in Hyperion's format before Hyperion reads it. Hyperion's own filter is not enough: it allocates whatever a length says, also that of a
+/// type's name, nests without limit, and remembers each name that it has refused.
 /// </summary>
 /// <remarks>
-/// A message passes if it is one value of a listed type, each field and element has exactly its declared type, and each length is covered by the bytes that follow. Listed types are classes and arrays
-/// of them; other fields are strings, ints, longs and bools. Only strings may be null. Names are compared as bytes, and never looked up.
+/// A message passes if it is one value of a listed type, each field and element has exactly its declared type, and each length is covered by the bytes that
+/// follow. Listed types are classes and arrays of them; other fields are strings, ints, longs and bools. Only strings may be null. Names are compared as bytes,
+/// and never looked up.
 /// </remarks>
 internal sealed class HyperionGuard : ITypeFilter
 {
@@ -35,12 +36,16 @@ internal sealed class HyperionGuard : ITypeFilter
         Encoding.UTF8.GetBytes(NameOf(type)),
 
         // Hyperion writes fields in order of their names.
-        [.. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).OrderBy(field => field.Name).Select(field => field.FieldType)]));
+        [.. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).OrderBy(field => field.Name)
+            .Select(field => field.FieldType)]));
 
     /// <summary>Whether a type is on the list.</summary>
     public bool Lists(Type type) => _shapes.ContainsKey(type);
 
-    /// <summary>Replaces the filter that Akka builds from the same list, which knows only the short names used on the wire. When writing, Hyperion 0.12.2 passes names with the assembly version, so that filter would refuse every listed type.</summary>
+    /// <summary>
+    /// Replaces the filter that Akka builds from the same list, which knows only the short names used on the wire. When writing, Hyperion 0.12.2 passes names
+    /// with the assembly version, so that filter would refuse every listed type.
+    /// </summary>
     bool ITypeFilter.IsAllowed(string typeName) => _shapes.Keys.Any(type => typeName == type.AssemblyQualifiedName || typeName == NameOf(type));
 
     /// <summary>Checks that Hyperion can safely read these bytes.</summary>

@@ -5,7 +5,11 @@ using Akka.Serialization;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>Hyperion for the administrative messages listed in <c>allowed-types</c>; any other message without its own serializer is refused. It also replaces Akka's JSON serializer, which would read type names from the wire. Hyperion is created at the first message, because that costs a third of an actor system's start time.</summary>
+/// <summary>
+/// Hyperion for the administrative messages listed in <c>allowed-types</c>; any other message without its own serializer is refused. It also replaces Akka's
+/// JSON serializer, which would read type names from the wire. Hyperion is created at the first message, because that costs a third of an actor system's start
+/// time.
+/// </summary>
 /// <remarks>It has a string manifest, which it ignores: Akka would look up the manifest of any other serializer as the name of a type.</remarks>
 public sealed class HyperionOnDemand : SerializerWithStringManifest
 {
@@ -22,7 +26,9 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
     {
     }
 
-    /// <summary>Called by the actor system with the settings for the serializer's name. The <c>json</c> settings list no types, so Hyperion's own take precedence.</summary>
+    /// <summary>
+    /// Called by the actor system with the settings for the serializer's name. The <c>json</c> settings list no types, so Hyperion's own take precedence.
+    /// </summary>
     public HyperionOnDemand(ExtendedActorSystem system, Config settings)
         : base(system) => _settings = () => system.Settings.Config.GetConfig(SettingsPath)?.WithFallback(settings) ?? settings;
 
@@ -39,7 +45,9 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
 
     /// <inheritdoc/>
     public override byte[] ToBinary(object obj) =>
-        Guard.Lists(obj.GetType()) ? Hyperion.ToBinary(obj) : throw new SerializationException($"{obj.GetType()} has no serializer, and is not in {SettingsPath}.allowed-types");
+        Guard.Lists(obj.GetType())
+            ? Hyperion.ToBinary(obj)
+            : throw new SerializationException($"{obj.GetType()} has no serializer, and is not in {SettingsPath}.allowed-types");
 
     /// <inheritdoc/>
     public override object FromBinary(byte[] bytes, string manifest)
@@ -48,11 +56,15 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
         return Hyperion.FromBinary(bytes, typeof(object));
     }
 
-    /// <summary>Hyperion takes an empty list to mean that every type is allowed, and the two options change its format from the one that the guard knows.</summary>
+    /// <summary>
+    /// Hyperion takes an empty list to mean that every type is allowed, and the two options change its format from the one that the guard knows.
+    /// </summary>
     private static HyperionGuard CreateGuard(Config settings) =>
         settings.GetStringList("allowed-types", []) is { Count: > 0 } names && settings.GetBoolean("disallow-unsafe-type")
         && !settings.GetBoolean("preserve-object-references", true) && !settings.GetBoolean("version-tolerance", true)
-            ? new HyperionGuard(names.Select(name => Type.GetType(name) ?? throw new SerializationException($"{SettingsPath}.allowed-types: there is no type {name}")))
+            ? new HyperionGuard(
+                names.Select(name => Type.GetType(name) ?? throw new SerializationException($"{SettingsPath}.allowed-types: there is no type {name}")))
             : throw new SerializationException(
-                $"{SettingsPath} must list allowed-types, with disallow-unsafe-type on, and preserve-object-references and version-tolerance off; until then no message passes through Hyperion");
+                $"{SettingsPath} must list allowed-types, with disallow-unsafe-type on, and preserve-object-references and version-tolerance off; "
+                    + $"until then no message passes through Hyperion");
 }

@@ -1,8 +1,12 @@
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>Detects a silently broken connection between two nodes, at no cost while it is idle. A node that receives data and has sent nothing for a while sends a receipt; a node that sends and receives nothing back closes the connection.</summary>
+/// <summary>
+/// Detects a silently broken connection between two nodes, at no cost while it is idle. A node that receives data and has sent nothing for a while sends a
+/// receipt; a node that sends and receives nothing back closes the connection.
+/// </summary>
 /// <remarks>
-/// Gossip connects every node with every other sooner or later, so heartbeats on each connection would grow with the cluster. Times are monotonic milliseconds. Not thread-safe.
+/// Gossip connects every node with every other sooner or later, so heartbeats on each connection would grow with the cluster. Times are monotonic milliseconds.
+/// Not thread-safe.
 /// </remarks>
 /// <param name="now">When the connection was made.</param>
 /// <param name="patienceMs">How long to wait for a receipt.</param>
@@ -18,7 +22,10 @@ internal sealed class LinkLiveness(long now, long patienceMs)
     private long? _writtenAt;
     private long? _owedSince;
 
-    /// <summary>Akka.Remote's heartbeat, which satisfies a node that expects heartbeats, plus an extra field (15) that Protocol Buffers ignore. The field distinguishes a receipt from such a node's heartbeats, which must be answered.</summary>
+    /// <summary>
+    /// Akka.Remote's heartbeat, which satisfies a node that expects heartbeats, plus an extra field (15) that Protocol Buffers ignore. The field distinguishes
+    /// a receipt from such a node's heartbeats, which must be answered.
+    /// </summary>
     public static ReadOnlySpan<byte> Receipt => [0x12, 0x02, 0x08, 0x03, 0x78, 0x01];
 
     /// <summary>Called before each write. Returns false if the connection is dead.</summary>

@@ -5,7 +5,10 @@ using Google.Protobuf;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>An authenticated connection between two nodes. A write is sent at once on the writer's thread if no send is in progress; otherwise it is batched into the next send.</summary>
+/// <summary>
+/// An authenticated connection between two nodes. A write is sent at once on the writer's thread if no send is in progress; otherwise it is batched into the
+/// next send.
+/// </summary>
 internal sealed class NodeAssociation : AssociationHandle
 {
     /// <summary>Writes are refused above this many unsent bytes; Akka keeps them and retries.</summary>
@@ -99,8 +102,14 @@ internal sealed class NodeAssociation : AssociationHandle
         return true;
     }
 
-    /// <summary>Called when Akka.Remote has accepted another connection from the same node, and not used it yet. From then on it drops everything that arrives on the connection on which it writes.</summary>
-    /// <remarks>Akka.Remote expects the other node to write on the new connection. But that node may have abandoned it, after a timeout or on learning that this node has restarted, and keep writing on this one. So a message that still arrives here closes this connection, and both nodes reconnect.</remarks>
+    /// <summary>
+    /// Called when Akka.Remote has accepted another connection from the same node, and not used it yet. From then on it drops everything that arrives on the
+    /// connection on which it writes.
+    /// </summary>
+    /// <remarks>
+    /// Akka.Remote expects the other node to write on the new connection. But that node may have abandoned it, after a timeout or on learning that this node
+    /// has restarted, and keep writing on this one. So a message that still arrives here closes this connection, and both nodes reconnect.
+    /// </remarks>
     public void OnInboundAccepted()
     {
         if (IsOutbound || _hasSentMessage)
@@ -158,8 +167,11 @@ internal sealed class NodeAssociation : AssociationHandle
         _stream.Dispose();
     }
 
-    /// <summary>When two nodes have connected to each other simultaneously, each writes one bare acknowledgement on the connection that it otherwise only reads.</summary>
-    private static bool HasMessage(ReadOnlySpan<byte> frame) => frame is [PayloadTag, ..] && !(frame is [_, _, AcknowledgementTag, var length, .. var rest] && rest.Length == length);
+    /// <summary>
+    /// When two nodes have connected to each other simultaneously, each writes one bare acknowledgement on the connection that it otherwise only reads.
+    /// </summary>
+    private static bool HasMessage(ReadOnlySpan<byte> frame) =>
+        frame is [PayloadTag, ..] && !(frame is [_, _, AcknowledgementTag, var length, .. var rest] && rest.Length == length);
 
     private bool WriteForRemoting(ReadOnlySpan<byte> payload)
     {

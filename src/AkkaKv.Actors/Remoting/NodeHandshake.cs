@@ -4,7 +4,11 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>Mutual authentication of two nodes: Hello → Challenge → Proof → Welcome, or a Refusal at any point. Each proves that it knows the cluster's secret by an HMAC-SHA256 over both addresses and both sides' nonces. So the secret is never sent, and a proof cannot be replayed or relayed to a third node. The caller proves first, so an unauthenticated caller gets nothing to test guessed secrets against.</summary>
+/// <summary>
+/// Mutual authentication of two nodes: Hello → Challenge → Proof → Welcome, or a Refusal at any point. Each proves that it knows the cluster's secret by an
+/// HMAC-SHA256 over both addresses and both sides' nonces. So the secret is never sent, and a proof cannot be replayed or relayed to a third node. The caller
+/// proves first, so an unauthenticated caller gets nothing to test guessed secrets against.
+/// </summary>
 /// <remarks>Without TLS the connection is unprotected after the handshake: an attacker who can modify packets can modify messages.</remarks>
 /// <param name="secret">The secret that this node uses for outgoing connections.</param>
 /// <param name="self">This node's address, as other nodes know it.</param>
@@ -75,7 +79,8 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
             byte[] challenge = [(byte)Kind.Challenge, .. RandomNumberGenerator.GetBytes(NonceLength)];
             await Frames.WriteAsync(stream, challenge, cancellation).ConfigureAwait(false);
             var proof = await ReadAsync(stream, Kind.Proof, cancellation).ConfigureAwait(false);
-            if (_secret.Accepted.FirstOrDefault(known => CryptographicOperations.FixedTimeEquals(proof, Prove(known, Kind.Proof, hello, challenge))) is { } shared)
+            if (_secret.Accepted.FirstOrDefault(known =>
+                CryptographicOperations.FixedTimeEquals(proof, Prove(known, Kind.Proof, hello, challenge))) is { } shared)
             {
                 await Frames.WriteAsync(stream, Prove(shared, Kind.Welcome, hello, challenge), cancellation).ConfigureAwait(false);
                 return caller;

@@ -15,11 +15,15 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>Akka.Remote's transport between the processes of a cluster: TCP, with TLS if configured. It admits only peers that know the cluster's secret (<see cref="NodeHandshake"/>), which Akka.NET's own transport cannot check.</summary>
+/// <summary>
+/// Akka.Remote's transport between the processes of a cluster: TCP, with TLS if configured. It admits only peers that know the cluster's secret
+/// (<see cref="NodeHandshake"/>), which Akka.NET's own transport cannot check.
+/// </summary>
 /// <remarks>
 /// Akka makes it from the section <c>akka.remote.dot-netty.tcp</c>, whose names it keeps: hostname, port, public-hostname, public-port, enable-ssl,
 /// maximum-frame-size, connection-timeout.
-/// The secret is checked when a link opens. An open link outlives it: after a rotation by files every link dates from the old secret, and closing them all would lose votes and lease renewals.
+/// The secret is checked when a link opens. An open link outlives it: after a rotation by files every link dates from the old secret, and closing them all
+/// would lose votes and lease renewals.
 /// </remarks>
 public sealed class NodeTransport : Transport
 {
@@ -55,12 +59,15 @@ public sealed class NodeTransport : Transport
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size") ?? 0;
         if (MaximumPayloadBytes is < FrameLengthMin or > int.MaxValue / 4)
         {
-            throw new ConfigurationException($"akka.remote.dot-netty.tcp.maximum-frame-size: {MaximumPayloadBytes} is not between {FrameLengthMin} bytes and 512 MB");
+            throw new ConfigurationException(
+                $"akka.remote.dot-netty.tcp.maximum-frame-size: {MaximumPayloadBytes} is not between {FrameLengthMin} bytes and 512 MB");
         }
 
         _handshakeTimeout = config.GetTimeSpan("connection-timeout");
         _flushTimeout = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown");
-        _secret = setup is { HasValue: true, Value.Secret: { } rotating } ? rotating : new RotatingSecret(system.Settings.Config.GetString("akka.remote.secure-cookie", ""));
+        _secret = setup is { HasValue: true, Value.Secret: { } rotating }
+            ? rotating
+            : new RotatingSecret(system.Settings.Config.GetString("akka.remote.secure-cookie", ""));
         if (!_secret.Value.IsSet)
         {
             throw new ConfigurationException("akka.remote.secure-cookie: is empty");
@@ -78,7 +85,8 @@ public sealed class NodeTransport : Transport
         var host = Config.GetString("hostname");
         var announced = (Host: Config.GetString("public-hostname", ""), Port: Config.GetInt("public-port"));
         _acceptors = TcpAcceptors.Open(host, Config.GetInt("port"), ListenBacklog, socket => _ = WelcomeAsync(socket, (IPEndPoint)socket.RemoteEndPoint!));
-        _local = new Address(SchemeIdentifier, System.Name, announced.Host.Length > 0 ? announced.Host : host, announced.Port != 0 ? announced.Port : _acceptors[0].LocalEndPoint.Port);
+        _local = new Address(SchemeIdentifier, System.Name, announced.Host.Length > 0 ? announced.Host : host,
+            announced.Port != 0 ? announced.Port : _acceptors[0].LocalEndPoint.Port);
         foreach (var acceptor in _acceptors)
         {
             acceptor.Start();
@@ -99,7 +107,8 @@ public sealed class NodeTransport : Transport
         catch (Exception e) when (IsExpected(e))
         {
             // Akka treats only this exception type as an expected connection failure.
-            throw new InvalidAssociationException(Explain(e), e is AuthenticationException ? new NodeRefusedException(RefusalReason.OtherAuthority, byThisSide: true, Explain(e)) : e);
+            throw new InvalidAssociationException(
+                Explain(e), e is AuthenticationException ? new NodeRefusedException(RefusalReason.OtherAuthority, byThisSide: true, Explain(e)) : e);
         }
     }
 
@@ -140,7 +149,10 @@ public sealed class NodeTransport : Transport
         _ => e.GetBaseException().Message,
     };
 
-    /// <summary>A handshake has room for one proof, also in earlier releases, so the previous secret needs a second connection. Akka sees one attempt, and does not gate the address.</summary>
+    /// <summary>
+    /// A handshake has room for one proof, also in earlier releases, so the previous secret needs a second connection. Akka sees one attempt, and does not gate
+    /// the address.
+    /// </summary>
     private async Task<Stream> CallWithEitherSecretAsync(Address remote, CancellationToken cancellation)
     {
         var secrets = _secret.Value.Accepted;
@@ -178,7 +190,8 @@ public sealed class NodeTransport : Transport
     {
         var association = new NodeAssociation(
             _local, remote, stream, (int)MaximumPayloadBytes, _handshakeTimeout,
-            length => _log.Error("A message of {0} bytes to node {1} is dropped: akka.remote.dot-netty.tcp.maximum-frame-size is {2}", length, remote, MaximumPayloadBytes),
+            length => _log.Error(
+                "A message of {0} bytes to node {1} is dropped: akka.remote.dot-netty.tcp.maximum-frame-size is {2}", length, remote, MaximumPayloadBytes),
             HeartbeatLinks.Of(System).To(remote.WithProtocol($"akka.{SchemeIdentifier}")))
         {
             IsOutbound = isOutbound,
@@ -193,7 +206,10 @@ public sealed class NodeTransport : Transport
         return association;
     }
 
-    /// <summary>Akka.Remote uses one outbound connection per node at a time. If it abandons an attempt, as when the node's former process is removed from the membership, it neither reads nor closes that connection, while the other node writes all its messages there.</summary>
+    /// <summary>
+    /// Akka.Remote uses one outbound connection per node at a time. If it abandons an attempt, as when the node's former process is removed from the
+    /// membership, it neither reads nor closes that connection, while the other node writes all its messages there.
+    /// </summary>
     private void CloseOtherCalls(NodeAssociation call)
     {
         foreach (var other in ConnectionsTo(call.RemoteAddress).Where(other => other.IsOutbound && other != call))
@@ -236,7 +252,8 @@ public sealed class NodeTransport : Transport
                 }
             }
             var (current, previous) = _secret.Value;
-            var remote = Address.Parse(await new NodeHandshake(current, _local.ToString(), previous).AnswerAsync(stream, objection, deadline.Token).ConfigureAwait(false));
+            var remote = Address.Parse(
+                await new NodeHandshake(current, _local.ToString(), previous).AnswerAsync(stream, objection, deadline.Token).ConfigureAwait(false));
             var listener = await _listener.Task.WaitAsync(deadline.Token).ConfigureAwait(false);
             listener.Notify(new InboundAssociation(Open(remote, stream, isOutbound: false)));
         }

@@ -2,7 +2,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>A cache of deserialised messages of one type from one sender, keyed by their bytes. Messages are immutable and most repeat the previous one; a sentinel repeats one hello for each master. Not thread-safe.</summary>
+/// <summary>
+/// A cache of deserialised messages of one type from one sender, keyed by their bytes. Messages are immutable and most repeat the previous one; a sentinel
+/// repeats one hello for each master. Not thread-safe.
+/// </summary>
 internal sealed class RecentMessageCache
 {
     private const int HellosMax = 1_024;

@@ -29,7 +29,8 @@ internal sealed class NodeRefusedException(RefusalReason reason, bool byThisSide
     private static string Explain(RefusalReason reason) => reason switch
     {
         RefusalReason.OtherSecret => "the secure cookies differ (akkakv.cluster.secret)",
-        RefusalReason.OtherAddress => "another node answers at that address, or the node is configured with a different name or address (akkakv.cluster.name, announce-host, announce-port)",
+        RefusalReason.OtherAddress => "another node answers at that address, or the node is configured with a different name or address (akkakv.cluster.name, "
+            + "announce-host, announce-port)",
         RefusalReason.OtherVersion => "the two run versions of AkkaKv that cannot be in one cluster",
         RefusalReason.OtherAuthority => "the certificate is missing or not trusted (akkakv.tls)",
         _ => $"reason {(byte)reason}",

@@ -7,7 +7,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>A small RESP client for the command-line tools, one request at a time. A node uses <see cref="AkkaKv.Node.Outbound.RespCall"/>, which needs no tasks.</summary>
+/// <summary>
+/// A small RESP client for the command-line tools, one request at a time. A node uses <see cref="AkkaKv.Node.Outbound.RespCall"/>, which needs no tasks.
+/// </summary>
 public sealed class RespClient : IDisposable
 {
     private readonly SystemSocket _socket;

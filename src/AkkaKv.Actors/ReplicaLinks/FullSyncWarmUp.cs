@@ -15,7 +15,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 
-/// <summary><c>/user/rehearsal</c>: warms up the code of a full resynchronisation by attaching a dummy replica to a small scratch keyspace on a background thread, then stops. Otherwise compiling that code would block the keyspace for 40 ms when the first replica attaches.</summary>
+/// <summary>
+/// <c>/user/rehearsal</c>: warms up the code of a full resynchronisation by attaching a dummy replica to a small scratch keyspace on a background thread, then
+/// stops. Otherwise compiling that code would block the keyspace for 40 ms when the first replica attaches.
+/// </summary>
 internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
 {
     /// <summary>The warm-up waits until the node's more urgent start-up work is done. A replica that attaches earlier runs the code cold.</summary>

@@ -16,7 +16,8 @@ internal sealed class ReplicationActors(IActorContext parent) : IReplicationActo
         parent.ActorOf(Props.Create(() => new UpstreamActor(createCore)).WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "upstream").AsMailbox();
 
     /// <inheritdoc/>
-    public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicaFeeder> createCore) => new Child(parent, parent.ActorOf(Props.Create(() => new ReplicaActor(createCore)), name));
+    public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicaFeeder> createCore) =>
+        new Child(parent, parent.ActorOf(Props.Create(() => new ReplicaActor(createCore)), name));
 
     private sealed class Child(IActorContext parent, IActorRef actor) : IReplicaMailbox
     {

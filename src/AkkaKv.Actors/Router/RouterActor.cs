@@ -31,7 +31,8 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     public RouterActor(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret)
     {
         _masterName = settings.MasterName;
-        _router = new RouterCore(settings, tls, hasShards, secret, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog(), StatusCollector.Of(Context));
+        _router = new RouterCore(
+            settings, tls, hasShards, secret, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog(), StatusCollector.Of(Context));
         Receive<MasterChanged>(_router.OnMasterChanged);
         Receive<ClusterView>(_router.OnShards);
         Receive<HostsCompared>(_router.OnHostsCompared);
@@ -50,7 +51,8 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     private protected override bool SurvivesExceptions => true;
 
     /// <summary>The actor's props; see the constructor.</summary>
-    public static Props Props(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret) => Akka.Actor.Props.Create(() => new RouterActor(settings, tls, hasShards, secret));
+    public static Props Props(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret) =>
+        Akka.Actor.Props.Create(() => new RouterActor(settings, tls, hasShards, secret));
 
     /// <inheritdoc/>
     protected override void PreStart()

@@ -18,7 +18,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.SentinelNode;
 
-/// <summary><c>/user/sentinel</c>: builds a sentinel from its parts, and delivers to them the messages of other nodes, of its monitors and of its clients.</summary>
+/// <summary>
+/// <c>/user/sentinel</c>: builds a sentinel from its parts, and delivers to them the messages of other nodes, of its monitors and of its clients.
+/// </summary>
 public sealed class SentinelActor : HandlerActor, IWithTimers
 {
     /// <summary>Redis's exit code for a crash asked for by SENTINEL SIMULATE-FAILURE.</summary>
@@ -51,7 +53,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _journal = SentinelStateJournal.Open(settings, machine, _log);
         _profile = new SentinelProfile(settings, _journal.State);
         _peers = new SentinelPeers(_profile.MyId, new ActorClusterLinks(Context, Self));
-        _masters = new WatchedMasters(_profile, _peers, _journal, new MonitorActors(Context, settings.Sentinel.TlsLinks ? tls : null, traffic, SlotMapVersion), machine);
+        _masters = new WatchedMasters(
+            _profile, _peers, _journal, new MonitorActors(Context, settings.Sentinel.TlsLinks ? tls : null, traffic, SlotMapVersion), machine);
         _writer = new JournalWriter(_journal, turns, problem => _masters.TellAll(new StateNotPersisted(problem)));
         if (SentinelConfiguration.Agreement(settings, _profile, _journal.State, machine) is { } agreement)
         {
@@ -63,7 +66,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         var scripts = new SentinelScripts(Self, turns, OnEvent, machine.Clock);
         var directory = new SentinelDirectory(_profile, _masters, _journal, scripts, _shards, machine);
         var statistics = new SentinelStatistics(_profile, directory, scripts, _events, traffic, machine);
-        var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines, machine.Random) { RedisVersion = _profile.RedisVersion, Zone = _profile.Zone };
+        var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines,
+            machine.Random) { RedisVersion = _profile.RedisVersion, Zone = _profile.Zone };
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
         _passwordFiles.Start(settings, users);
         _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock) { Status = StatusCollector.Of(Context) };
@@ -149,7 +153,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         Receive<ClusterRecordUpdate>(OnCluster);
         Receive<Listen>(_ => OnListen());
         Receive<DescribeSentinel>(_ => Sender.Tell(
-            new SentinelOverview(_clients.Describe([]), [.. _masters.Monitors.Select(MonitorActors.ActorOf)], _events.Latest, _shards?.Slots.View.Map, _description.Describe())));
+            new SentinelOverview(_clients.Describe([]), [.. _masters.Monitors.Select(MonitorActors.ActorOf)], _events.Latest, _shards?.Slots.View.Map,
+                _description.Describe())));
     }
 
     private void ReceiveFromMonitors(NodeReportRouter reports, SentinelScripts scripts)

@@ -14,7 +14,9 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
 {
     private const string HelloManifest = "sentinel-hello/3";
 
-    /// <summary>A hello with the master epoch of a quorum. Used only for shards with a quorum, so that sentinels of earlier versions can still read other hellos.</summary>
+    /// <summary>
+    /// A hello with the master epoch of a quorum. Used only for shards with a quorum, so that sentinels of earlier versions can still read other hellos.
+    /// </summary>
     private const string QuorumHelloManifest = "sentinel-hello/4";
     private const string CandidacyManifest = "candidacy-notice/1";
     private const string ForgottenManifest = "replica-forgotten/1";
@@ -110,12 +112,15 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
             {
                 Successor = ReadAddress(reader) is { Port: > 0 } successor ? successor : null,
                 Replicas = ReadAddresses(reader),
-                MasterEpoch = manifest == QuorumHelloManifest ? new MasterEpoch(reader.ReadInt64(), reader.ReadString(), reader.ReadBoolean()) : MasterEpoch.None,
+                MasterEpoch = manifest == QuorumHelloManifest
+                    ? new MasterEpoch(reader.ReadInt64(), reader.ReadString(), reader.ReadBoolean())
+                    : MasterEpoch.None,
                 EndedRunId = TrailingField.Read(reader),
             },
             CandidacyManifest => new CandidacyNotice(reader.ReadString(), reader.ReadString()),
             ForgottenManifest => new ReplicaForgotten(reader.ReadString(), reader.ReadString(), ReadAddress(reader)),
-            VoteRequestManifest => new VoteRequest(reader.ReadString(), reader.ReadString(), reader.ReadInt64(), reader.ReadInt64()) { SparesLease = reader.ReadBoolean() },
+            VoteRequestManifest =>
+                new VoteRequest(reader.ReadString(), reader.ReadString(), reader.ReadInt64(), reader.ReadInt64()) { SparesLease = reader.ReadBoolean() },
             VoteReplyManifest => new VoteReply(
                 reader.ReadString(), reader.ReadString(), reader.ReadInt64(), reader.ReadString(), reader.ReadInt64()),
             _ => throw new ArgumentException($"Unknown message between sentinels '{manifest}'.", nameof(manifest)),

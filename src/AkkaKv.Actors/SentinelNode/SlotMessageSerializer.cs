@@ -6,8 +6,8 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Actors.SentinelNode;
 
 /// <summary>
-/// The binary layouts of <see cref="SlotMessage"/>: fields in the order of the record, integers little-endian, strings as UTF-8 with a 7-bit encoded length. The manifest picks a layout
-/// from a closed set; it is never turned into a type.
+/// The binary layouts of <see cref="SlotMessage"/>: fields in the order of the record, integers little-endian, strings as UTF-8 with a 7-bit encoded length.
+/// The manifest picks a layout from a closed set; it is never turned into a type.
 /// </summary>
 public sealed class SlotMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
@@ -102,5 +102,6 @@ public sealed class SlotMessageSerializer(ExtendedActorSystem system) : Serializ
 
     private static Ballot ReadBallot(BinaryReader reader) => new(reader.ReadInt64(), reader.ReadString());
 
-    private static Slots.SlotMap ReadMap(BinaryReader reader) => SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A message about a slot map has none.");
+    private static Slots.SlotMap ReadMap(BinaryReader reader) =>
+        SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A message about a slot map has none.");
 }

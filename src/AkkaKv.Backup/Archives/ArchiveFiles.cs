@@ -28,7 +28,8 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
 
     public Task<FolderEntries> ListAsync(string folder, CancellationToken stop) => Retries.RunAsync(() => store.ListAsync(folder, stop), stop);
 
-    public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken stop) => names.Count == 0 ? Task.CompletedTask : Retries.RunAsync(() => store.DeleteAsync(names, stop), stop);
+    public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken stop) =>
+        names.Count == 0 ? Task.CompletedTask : Retries.RunAsync(() => store.DeleteAsync(names, stop), stop);
 
     public Task DeleteFolderAsync(string folder, CancellationToken stop) => Retries.RunAsync(() => store.DeleteFolderAsync(folder, stop), stop);
 
@@ -141,7 +142,8 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
         private long _offset;
 
         /// <summary>Returns the file's length, or null if it is missing.</summary>
-        public async Task<long?> OpenAsync(CancellationToken stop) => (_download = await files.Retries.RunAsync(() => files.Store.OpenAsync(name, 0, stop), stop))?.Length;
+        public async Task<long?> OpenAsync(CancellationToken stop) =>
+            (_download = await files.Retries.RunAsync(() => files.Store.OpenAsync(name, 0, stop), stop))?.Length;
 
         public async Task FillAsync(Memory<byte> buffer, CancellationToken stop)
         {

@@ -18,7 +18,8 @@ internal sealed record ListedFlush(long TimeMs, string Command, int? Database, s
 /// <param name="Flushes">By time.</param>
 /// <param name="Interrupted">The folders of runs that have no point, because they were interrupted or are still busy.</param>
 /// <param name="Problems">A sentence for each backup whose manifest is damaged or missing.</param>
-internal sealed record ArchiveListing(IReadOnlyList<RestorableRange> Ranges, IReadOnlyList<ListedFlush> Flushes, IReadOnlyList<string> Interrupted, IReadOnlyList<string> Problems)
+internal sealed record ArchiveListing(
+    IReadOnlyList<RestorableRange> Ranges, IReadOnlyList<ListedFlush> Flushes, IReadOnlyList<string> Interrupted, IReadOnlyList<string> Problems)
 {
     /// <summary>Identical flush commands on different shards within this time are listed as one.</summary>
     private const long FlushSpreadMs = 2_000;
@@ -50,7 +51,8 @@ internal sealed record ArchiveListing(IReadOnlyList<RestorableRange> Ranges, IRe
             problems);
     }
 
-    private static async Task<(List<RestorableRange> Ranges, List<ChainEvent> Flushes)> ReadBackupAsync(PageReader pages, BackupFolder backup, Manifest manifest, CancellationToken stop)
+    private static async Task<(List<RestorableRange> Ranges, List<ChainEvent> Flushes)> ReadBackupAsync(
+        PageReader pages, BackupFolder backup, Manifest manifest, CancellationToken stop)
     {
         var chains = await pages.ReadChainsAsync(backup.Name, manifest, stop);
         var oldestMs = manifest.Points.Pages.FirstOrDefault()?.Min ?? manifest.Points.Items.FirstOrDefault()?.TimeMs ?? 0;
@@ -71,7 +73,8 @@ internal sealed record ArchiveListing(IReadOnlyList<RestorableRange> Ranges, IRe
     {
         var groups = new List<List<ChainEvent>>();
         var firstRecent = 0;
-        foreach (var flush in flushes.OrderBy(flush => flush.Event.TimeMs).DistinctBy(flush => (flush.Chain.Shard, flush.Chain.End.ReplicationId, flush.Event.Offset, flush.Action)))
+        foreach (var flush in flushes.OrderBy(flush => flush.Event.TimeMs)
+            .DistinctBy(flush => (flush.Chain.Shard, flush.Chain.End.ReplicationId, flush.Event.Offset, flush.Action)))
         {
             while (firstRecent < groups.Count && groups[firstRecent][0].Event.TimeMs < flush.Event.TimeMs - FlushSpreadMs)
             {
@@ -92,7 +95,8 @@ internal sealed record ArchiveListing(IReadOnlyList<RestorableRange> Ranges, IRe
         }
 
         return groups.Select(group => new ListedFlush(
-            group[0].Event.TimeMs, group[0].Action.Command, group[0].Action.Database, group.Select(flush => flush.Event.Client).FirstOrDefault(client => client != "", "")));
+            group[0].Event.TimeMs, group[0].Action.Command, group[0].Action.Database,
+            group.Select(flush => flush.Event.Client).FirstOrDefault(client => client != "", "")));
     }
 
     private sealed record ChainEvent(StoredChain Chain, DatabaseEvent Event)

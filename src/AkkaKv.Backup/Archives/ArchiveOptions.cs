@@ -6,7 +6,9 @@ internal sealed record ArchiveOptions
     /// <summary>True for a continuous backup ("backup follow"), false for a single backup.</summary>
     public bool IsContinuous { get; init; }
 
-    /// <summary>How far back times stay restorable; null: for ever. A follower deletes only its own data, and a single backup only older single backups.</summary>
+    /// <summary>
+    /// How far back times stay restorable; null: for ever. A follower deletes only its own data, and a single backup only older single backups.
+    /// </summary>
     public long? RetentionMs { get; init; }
 
     /// <summary>How often logs and points are stored.</summary>

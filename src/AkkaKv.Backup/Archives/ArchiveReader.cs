@@ -41,7 +41,8 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
                 return (last, last);
             }
 
-            var first = await backup.ReadAsync(manifest => _pages.FindFirstAsync(backup.Index, ListKinds.Points, manifest.Points, timeMs, long.MaxValue, stop), stop);
+            var first = await backup.ReadAsync(
+                manifest => _pages.FindFirstAsync(backup.Index, ListKinds.Points, manifest.Points, timeMs, long.MaxValue, stop), stop);
             before = before is null || last?.TimeMs > before.TimeMs ? last : before;
             after = after is null || first?.TimeMs < after.TimeMs ? first : after;
         }
@@ -68,7 +69,8 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
             _events[chainId] = events;
         }
 
-        return new Chain(chain.Id, chain.Shard, chain.BaseOffset, chain.Base.Bytes, chain.End, chain.Replaces, events.All) { FirstPointMs = chain.FirstPointMs };
+        return new Chain(chain.Id, chain.Shard, chain.BaseOffset, chain.Base.Bytes, chain.End, chain.Replaces,
+            events.All) { FirstPointMs = chain.FirstPointMs };
     });
 
     public string NameOfBase(string chainId) => files.PathOf($"{ArchiveNames.FolderOf(chainId)}/{ArchiveNames.Base}");
@@ -90,7 +92,8 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         }
     }
 
-    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadLogAsync(string chainId, long fromOffset, long toOffset, [EnumeratorCancellation] CancellationToken stop)
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadLogAsync(
+        string chainId, long fromOffset, long toOffset, [EnumeratorCancellation] CancellationToken stop)
     {
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var ahead = new Queue<Task<ArraySegment<byte>>>();
@@ -119,7 +122,8 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     }
 
     /// <summary>Reads a part of one segment into a pooled array. If the follower has replaced the segment, its successor has the same bytes and more.</summary>
-    public Task<ArraySegment<byte>> ReadSegmentAsync(string chainId, long fromOffset, long toOffset, CancellationToken stop) => ReadChainAsync(chainId, stop, async chain =>
+    public Task<ArraySegment<byte>> ReadSegmentAsync(string chainId, long fromOffset, long toOffset, CancellationToken stop) =>
+        ReadChainAsync(chainId, stop, async chain =>
     {
         var (folder, segment) = (ArchiveNames.FolderOf(chainId), await FindSegmentAsync(chain, fromOffset, stop));
         if (segment.End() < toOffset)
@@ -130,7 +134,10 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         return (await files.ReadAsync(folder, segment.File, stop)).Slice((int)(fromOffset - segment.Offset), (int)(toOffset - fromOffset));
     });
 
-    /// <summary>Whether a damaged backup may contain a closer restore point. For a single backup without a manifest only the start time is known. The follower's spare manifest lists all points up to its own newest.</summary>
+    /// <summary>
+    /// Whether a damaged backup may contain a closer restore point. For a single backup without a manifest only the start time is known. The follower's spare
+    /// manifest lists all points up to its own newest.
+    /// </summary>
     private static bool MayHideBetterPoint(BackupFolder backup, long timeMs, RestorePoint? before) =>
         backup.Damage is not null && (ArchiveNames.StartOf(backup.Name) is { } startMs
             ? before is null || (startMs <= timeMs && before.TimeMs <= startMs)
@@ -147,6 +154,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         return await backup.ReadAsync(async manifest => await read(await backup.FindChainAsync(_pages, manifest, chainId, stop) ?? throw Expired()), stop);
 
         BackupException Expired() =>
-            new(BackupFailureKind.Damaged, $"{files.PathOf(ArchiveNames.FolderOf(chainId))} is no longer in the archive. If its retention period has just ended, choose a later time.");
+            new(BackupFailureKind.Damaged,
+                $"{files.PathOf(ArchiveNames.FolderOf(chainId))} is no longer in the archive. If its retention period has just ended, choose a later time.");
     }
 }

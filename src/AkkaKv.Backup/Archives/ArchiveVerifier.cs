@@ -33,7 +33,8 @@ internal sealed class ArchiveVerifier
     private long _bytes;
     private long _points;
 
-    private ArchiveVerifier(ArchiveFiles files, JobProgress progress, CancellationToken stop) => (_files, _pages, _progress, _stop) = (files, new PageReader(files, Report), progress, stop);
+    private ArchiveVerifier(ArchiveFiles files, JobProgress progress, CancellationToken stop) =>
+        (_files, _pages, _progress, _stop) = (files, new PageReader(files, Report), progress, stop);
 
     public static Task<VerifyReport> RunAsync(JobEventLoop loop, IArchiveStore store, JobProgress progress, CancellationToken stop) =>
         new ArchiveVerifier(new ArchiveFiles(loop, store), progress, stop).RunAsync();
@@ -81,7 +82,8 @@ internal sealed class ArchiveVerifier
     {
         // A running follower keeps replacing the spare manifest.
         var manifest = backup.Manifest;
-        if (await backup.ReadSpareAsync(_stop) is null && backup.IsContinuous && manifest.NewestPoint() is not null && !await backup.HasChangedAsync(manifest, _stop)
+        if (await backup.ReadSpareAsync(_stop) is null && backup.IsContinuous && manifest.NewestPoint() is not null
+            && !await backup.HasChangedAsync(manifest, _stop)
             && backup.FindNewest(ArchiveNames.SparePrefix) is null)
         {
             throw _files.Missing($"{ArchiveNames.Root(backup.Name, ArchiveNames.SparePrefix, manifest.Sequence)} or an earlier spare");
@@ -92,7 +94,8 @@ internal sealed class ArchiveVerifier
     {
         var found = await UnusedArchiveFiles.FindAsync(_files, backup.Name, backup.Manifest, int.MaxValue, _stop);
         var spare = backup.FindNewest(ArchiveNames.SparePrefix);
-        _leftovers.AddRange([.. UnusedArchiveFiles.ListObsolete(backup.Name, backup.Entries, backup.Manifest.Sequence, spare), .. found.Files, .. found.Folders]);
+        _leftovers.AddRange(
+            [.. UnusedArchiveFiles.ListObsolete(backup.Name, backup.Entries, backup.Manifest.Sequence, spare), .. found.Files, .. found.Folders]);
     }
 
     private async Task<List<StoredChain>> CheckIndexAsync(BackupFolder backup)

@@ -5,7 +5,9 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Collects logs and points into batches, and stores them in the background. After a lasting failure, every call that adds or waits throws it.</summary>
+/// <summary>
+/// Collects logs and points into batches, and stores them in the background. After a lasting failure, every call that adds or waits throws it.
+/// </summary>
 internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
 {
     private const long FullBytes = 64 << 20;
@@ -121,7 +123,8 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     public void AddPoint(RestorePoint point)
     {
         _failure?.Throw();
-        if (point.Shards.FirstOrDefault(shard => !_openLogs.TryGetValue(shard.ChainId, out var log) || shard.Offset < log.From || shard.Offset > log.To) is { } uncovered)
+        if (point.Shards.FirstOrDefault(shard => !_openLogs.TryGetValue(shard.ChainId, out var log) || shard.Offset < log.From
+            || shard.Offset > log.To) is { } uncovered)
         {
             throw new InvalidOperationException($"The log of {uncovered.ChainId} does not have offset {uncovered.Offset}.");
         }
@@ -163,7 +166,9 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleaningPatienceMs : SingleBackups.AbandonedAfterMs, stop);
     }
 
-    /// <summary>Stops writing, and tries for a moment to delete discarded bases and a single backup that has no point. It does not flush, and never fails.</summary>
+    /// <summary>
+    /// Stops writing, and tries for a moment to delete discarded bases and a single backup that has no point. It does not flush, and never fails.
+    /// </summary>
     public async Task CloseAsync()
     {
         Dispose();

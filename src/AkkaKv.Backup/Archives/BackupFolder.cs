@@ -96,13 +96,15 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
     public async Task<StoredChain?> FindChainAsync(PageReader pages, Manifest manifest, string chainId, CancellationToken stop)
     {
         var key = ArchiveNames.KeyOf(chainId);
-        var found = manifest.Chains.FirstOrDefault(chain => chain.Id == chainId) ?? await pages.FindFirstAsync(Index, ListKinds.Chains, manifest.EndedChains, key, key, stop);
+        var found = manifest.Chains.FirstOrDefault(chain => chain.Id == chainId) ?? await pages.FindFirstAsync(
+            Index, ListKinds.Chains, manifest.EndedChains, key, key, stop);
         return found?.Id == chainId ? found : null;
     }
 
     public long? FindNewest(string prefix) => Entries.Files.Max(file => ArchiveNames.SequenceOf(file, prefix));
 
-    private BackupException TooSlow() => new(BackupFailureKind.Unreachable, $"The files in {files.PathOf(name)} are replaced faster than they can be read. Try again, or stop the follower.");
+    private BackupException TooSlow() =>
+        new(BackupFailureKind.Unreachable, $"The files in {files.PathOf(name)} are replaced faster than they can be read. Try again, or stop the follower.");
 
     private async Task<Manifest> ReadNewestAsync(CancellationToken stop)
     {
@@ -133,7 +135,8 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
     /// <summary>Tries the next sequence numbers, because over a slow link each listing is out of date when it arrives.</summary>
     private async Task<Manifest?> TryReadSuccessorAsync(long sequence, CancellationToken stop) =>
-        (await StoreTasks.MapAsync(Enumerable.Range(1, SuccessorsTried), step => TryReadAsync(ArchiveNames.ManifestPrefix, sequence + step, stop))).LastOrDefault(found => found is not null);
+        (await StoreTasks.MapAsync(Enumerable.Range(1, SuccessorsTried), step => TryReadAsync(ArchiveNames.ManifestPrefix, sequence + step, stop)))
+            .LastOrDefault(found => found is not null);
 
     private async Task<Manifest?> TryReadAsync(string prefix, long sequence, CancellationToken stop)
     {
@@ -144,6 +147,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         }
 
         return await files.Loop.OffloadAsync(() => ManifestJson.Read<Manifest>(
-            files.PathOf(file), bytes, manifest => ListKinds.IsValid(manifest) && manifest.Sequence == sequence && manifest.Chains.All(chain => ArchiveNames.BackupOf(chain.Id) == name)));
+            files.PathOf(file), bytes,
+            manifest => ListKinds.IsValid(manifest) && manifest.Sequence == sequence && manifest.Chains.All(chain => ArchiveNames.BackupOf(chain.Id) == name)));
     }
 }

@@ -6,9 +6,12 @@ namespace AkkaKv.Backup.Archives;
 /// <param name="BaseOffset">The replication offset of the base, at which the log begins.</param>
 /// <param name="BaseBytes">The size of the base.</param>
 /// <param name="End">Where the log ends.</param>
-/// <param name="Replaces">An older chain of the same history, whose log reaches <paramref name="BaseOffset"/>: equal offsets mean equal data in both. Null: none is known.</param>
+/// <param name="Replaces">
+/// An older chain of the same history, whose log reaches <paramref name="BaseOffset"/>: equal offsets mean equal data in both. Null: none is known.
+/// </param>
 /// <param name="Events">The log's commands about whole databases, by offset.</param>
-internal sealed record Chain(string Id, string Shard, long BaseOffset, long BaseBytes, StreamPosition End, string? Replaces, IReadOnlyList<DatabaseEvent> Events)
+internal sealed record Chain(
+    string Id, string Shard, long BaseOffset, long BaseBytes, StreamPosition End, string? Replaces, IReadOnlyList<DatabaseEvent> Events)
 {
     /// <summary>The time of the first restore point that refers to this chain, if any.</summary>
     public long? FirstPointMs { get; init; }

@@ -1,6 +1,9 @@
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Reads an archive. A damaged or missing file throws <see cref="BackupFailureKind.Damaged"/> with its name, at the latest after its last byte. Each piece is valid until the next is asked for.</summary>
+/// <summary>
+/// Reads an archive. A damaged or missing file throws <see cref="BackupFailureKind.Damaged"/> with its name, at the latest after its last byte. Each piece is
+/// valid until the next is asked for.
+/// </summary>
 internal interface IArchiveReader
 {
     /// <summary>The last point at or before a time, and the first one at or after it.</summary>

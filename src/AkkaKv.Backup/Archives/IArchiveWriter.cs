@@ -1,6 +1,8 @@
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Receives the data that a recorder reads from a cluster. It stores logs and points in the background, and keeps trying while the store is unreachable.</summary>
+/// <summary>
+/// Receives the data that a recorder reads from a cluster. It stores logs and points in the background, and keeps trying while the store is unreachable.
+/// </summary>
 internal interface IArchiveWriter
 {
     /// <summary>The chains of the last run of this kind, which the recorder may continue.</summary>

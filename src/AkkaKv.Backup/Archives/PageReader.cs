@@ -13,10 +13,12 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
 
     private readonly OrderedDictionary<StoredFile, object> _cache = [];
 
-    public IAsyncEnumerable<T> WalkAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, CancellationToken stop) => WalkAsync(folder, kind, list, long.MinValue, long.MaxValue, stop);
+    public IAsyncEnumerable<T> WalkAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, CancellationToken stop) =>
+        WalkAsync(folder, kind, list, long.MinValue, long.MaxValue, stop);
 
     /// <summary>The items with a key from <paramref name="min"/> to <paramref name="max"/>, in the list's order.</summary>
-    public async IAsyncEnumerable<T> WalkAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, long min, long max, [EnumeratorCancellation] CancellationToken stop)
+    public async IAsyncEnumerable<T> WalkAsync<T>(
+        string folder, ListKind<T> kind, PagedList<T> list, long min, long max, [EnumeratorCancellation] CancellationToken stop)
     {
         foreach (var link in list.Pages.Where(link => link.Max >= min && link.Min <= max))
         {
@@ -47,7 +49,9 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
     public async Task<T?> FindLastAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, long max, CancellationToken stop)
         where T : class =>
         list.Items.LastOrDefault(item => kind.Keys(item).Min <= max)
-        ?? (list.Pages.LastOrDefault(link => link.Min <= max) is { } last ? await FindLastAsync(folder, kind, await ReadAsync(folder, kind, last, stop), max, stop) : null);
+        ?? (list.Pages.LastOrDefault(link => link.Min <= max) is { } last
+            ? await FindLastAsync(folder, kind, await ReadAsync(folder, kind, last, stop), max, stop)
+            : null);
 
     public async Task<List<T>> ReadAllAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, CancellationToken stop)
     {

@@ -55,7 +55,9 @@ internal sealed class CopyEndpoint(JobEventLoop loop, ServerAccess access, JobPr
             await ReadSnapshotAsync(master.Address, new RdbReader(sink, DigestSink.Limits), stop);
             digests.AddDefinitions(sink.DigestDefinitions());
         }));
-        return masters.SequenceEqual(await FindMastersAsync(stop)) ? digests : throw new BackupException(BackupFailureKind.Unreachable, $"The masters or slots of {access.Address} have changed");
+        return masters.SequenceEqual(await FindMastersAsync(stop))
+            ? digests
+            : throw new BackupException(BackupFailureKind.Unreachable, $"The masters or slots of {access.Address} have changed");
     }
 
     private async Task ReadSnapshotAsync(HostPort address, RdbReader reader, CancellationToken stop)

@@ -3,7 +3,9 @@ using AkkaKv.Backup.Targets;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Copies a live cluster: a recorder follows the source into a <see cref="WorkArchive"/>, and a <see cref="CopySession"/> replays its points into the target.</summary>
+/// <summary>
+/// Copies a live cluster: a recorder follows the source into a <see cref="WorkArchive"/>, and a <see cref="CopySession"/> replays its points into the target.
+/// </summary>
 internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess to, CopyOptions options, JobProgress progress)
 {
     /// <summary>How long a stop waits for the current step. Docker kills a process ten seconds after its signal.</summary>
@@ -24,11 +26,13 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
     /// <summary>Releases a standby whose source is lost. A copy that still runs ends with <see cref="BackupFailureKind.InUse"/>.</summary>
     public static async Task PromoteAsync(JobEventLoop loop, ServerAccess to, bool acceptsIncomplete, CancellationToken stop)
     {
-        using var target = await ClusterTarget.OpenAsync(loop, to, new TargetOptions { Job = Standby.Job, Description = "a promotion", PatienceMs = PromotionPatienceMs }, stop);
+        using var target = await ClusterTarget.OpenAsync(
+            loop, to, new TargetOptions { Job = Standby.Job, Description = "a promotion", PatienceMs = PromotionPatienceMs }, stop);
         var state = await target.InspectAsync(stop);
         if (state is { Mark: null, Keys: 0 } && !acceptsIncomplete)
         {
-            throw new BackupException(BackupFailureKind.InUse, $"{to.Address} has no keys and no marks of a copy. It has lost its data, or is no standby. Add --force to use it as it is.");
+            throw new BackupException(BackupFailureKind.InUse,
+                $"{to.Address} has no keys and no marks of a copy. It has lost its data, or is no standby. Add --force to use it as it is.");
         }
 
         var mark = state.Mark;
@@ -134,7 +138,8 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
                 await using var work = await WorkArchive.OpenAsync(loop, directory, stop);
                 standby.Attach(work.Reader, suspendedAt is null ? null : await work.FindAsync(suspendedAt, stop));
                 work.Record(_source);
-                (var report, _pause) = await new CopySession(loop, _source, _target, work, standby, options, progress).RunAsync(() => loop.NowMs >= _cutoverAtMs, stop, abort);
+                (var report, _pause) = await new CopySession(loop, _source, _target, work, standby, options, progress)
+                    .RunAsync(() => loop.NowMs >= _cutoverAtMs, stop, abort);
                 return report;
             }
             catch (BackupException e) when (e.IsTransient || (e.Failure == BackupFailureKind.Damaged && (mayRetryDamage || standby.Steps > steps)))
@@ -157,7 +162,8 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
             try
             {
                 var hasId = source.ClusterId.Length > 0;
-                if ((hasId && source.ClusterId == target.ClusterId) || (await _source.ReadReplicationIdsAsync(stop)).Intersect(await _target.ReadReplicationIdsAsync(stop)).Any())
+                if ((hasId && source.ClusterId == target.ClusterId)
+                    || (await _source.ReadReplicationIdsAsync(stop)).Intersect(await _target.ReadReplicationIdsAsync(stop)).Any())
                 {
                     throw new BackupException(BackupFailureKind.Usage, $"{from.Address} and {to.Address} belong to the same cluster. Choose another target.");
                 }

@@ -5,7 +5,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>Applies the points of one work archive until a cutover succeeds.</summary>
-internal sealed class CopySession(JobEventLoop loop, CopyEndpoint source, CopyEndpoint target, WorkArchive work, Standby standby, CopyOptions options, JobProgress progress)
+internal sealed class CopySession(
+    JobEventLoop loop, CopyEndpoint source, CopyEndpoint target, WorkArchive work, Standby standby, CopyOptions options, JobProgress progress)
 {
     private const long WatchIntervalMs = 1_000;
     private const long CaughtUpLagMs = 2_000;
@@ -94,7 +95,8 @@ internal sealed class CopySession(JobEventLoop loop, CopyEndpoint source, CopyEn
         }
         catch (Exception e) when (e is BackupException { IsTransient: true } || (e is OperationCanceledException && pause.Problem is not null))
         {
-            loop.Log.Warning("The cutover will be tried again in {0} s, and the source takes writes until then. {1}", _retryDelayMs / 1000, (pause.Problem ?? e).Message);
+            loop.Log.Warning(
+                "The cutover will be tried again in {0} s, and the source takes writes until then. {1}", _retryDelayMs / 1000, (pause.Problem ?? e).Message);
             (_retryAtMs, _retryDelayMs) = (loop.NowMs + _retryDelayMs, Math.Min(2 * _retryDelayMs, RetryDelayMaxMs));
         }
         finally
@@ -136,19 +138,26 @@ internal sealed class CopySession(JobEventLoop loop, CopyEndpoint source, CopyEn
         {
             throw new BackupException(
                 BackupFailureKind.Different,
-                $"The data were equal, but the source's pause ended while the target was released, so the source may have newer writes. Copy again with --replace. {(pause.Problem ?? e).Message}");
+                $"The data were equal, but the source's pause ended while the target was released, so the source may have newer writes. "
+                    + $"Copy again with --replace. {(pause.Problem ?? e).Message}");
         }
 
-        return new CopyReport(IsCutOver: true, expected.Keys, expected.Text, progress.CompleteUntilMs, options.PauseMs > 0 ? nowMs + options.PauseMs : null, loop.NowMs - startedAtMs);
+        return new CopyReport(IsCutOver: true, expected.Keys, expected.Text, progress.CompleteUntilMs, options.PauseMs > 0 ? nowMs + options.PauseMs : null,
+            loop.NowMs - startedAtMs);
     }
 
     private void PlanRepair(SlotSet slots)
     {
-        var what = slots.IsEmpty ? "their functions or search indexes" : $"{slots.Count} slots ({string.Join(',', slots.Ranges.Take(NamedRangesMax))}{(slots.Ranges.Count > NamedRangesMax ? ",..." : "")})";
+        var what = slots.IsEmpty
+            ? "their functions or search indexes"
+            : $"{slots.Count} slots ({string.Join(',', slots.Ranges.Take(NamedRangesMax))}{(slots.Ranges.Count > NamedRangesMax ? ",..." : "")})";
         if (_hasRepaired)
         {
-            var advice = slots.IsEmpty ? "Give all of the source's masters the same functions and search indexes" : "Make sure that no client writes to the target";
-            throw new BackupException(BackupFailureKind.Different, $"Source and target differ in {what}, even after a rebuild. Nothing was cut over. {advice}, and run this again.");
+            var advice = slots.IsEmpty
+                ? "Give all of the source's masters the same functions and search indexes"
+                : "Make sure that no client writes to the target";
+            throw new BackupException(
+                BackupFailureKind.Different, $"Source and target differ in {what}, even after a rebuild. Nothing was cut over. {advice}, and run this again.");
         }
 
         loop.Log.Warning("Source and target differ in {0}. The source takes writes again while these are rebuilt from new snapshots.", what);

@@ -52,7 +52,8 @@ internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby stand
     {
         var masters = await pause.ReadOffsetsAsync();
         var nowMs = loop.Machine.Clock.UnixMs();
-        return await work.WaitAsync(point => point.TimeMs > nowMs && point.Shards.Count == masters.Count && point.Shards.All(IsLevel), PointWaitMaxMs, pause.Lost)
+        return await work.WaitAsync(
+            point => point.TimeMs > nowMs && point.Shards.Count == masters.Count && point.Shards.All(IsLevel), PointWaitMaxMs, pause.Lost)
             ?? throw Disturbed("The source's last writes have not arrived, or its slots are moving");
 
         bool IsLevel(ShardPosition shard) => masters.Exists(master => master.Slots.Equals(shard.Slots) && master.Offset <= shard.Offset);
@@ -60,7 +61,9 @@ internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby stand
 
     /// <summary>Finds the log between two points. Without one the shard would need a rebuild, which takes too long for a pause.</summary>
     private async Task<LogPath> FindPathAsync(RestorePoint from, ShardPosition to) =>
-        await LogPath.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots) ? path : throw Disturbed("The source's masters or slots have changed");
+        await LogPath.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots)
+            ? path
+            : throw Disturbed("The source's masters or slots have changed");
 
     /// <summary>Throws if the log has a write. Comparing offsets is not enough, because a paused master goes on sending heartbeats.</summary>
     private async Task RequireIdleAsync(LogPath path)
@@ -90,6 +93,7 @@ internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby stand
         }
 
         // A master repeats its users, settings and scripts after each snapshot, so also after that of the comparison.
-        static bool IsHarmless(string name) => name.ToUpperInvariant() is "PING" or "REPLCONF" or "SELECT" or "PUBLISH" or "SPUBLISH" or "ACL" or "CONFIG" or "SCRIPT" or "MULTI" or "EXEC";
+        static bool IsHarmless(string name) =>
+            name.ToUpperInvariant() is "PING" or "REPLCONF" or "SELECT" or "PUBLISH" or "SPUBLISH" or "ACL" or "CONFIG" or "SCRIPT" or "MULTI" or "EXEC";
     }
 }

@@ -12,10 +12,12 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Digests one master's snapshot as it arrives. A value's digest is the sum of its parts' hashes, so encodings and the order of tables do not count.</summary>
+/// <summary>
+/// Digests one master's snapshot as it arrives. A value's digest is the sum of its parts' hashes, so encodings and the order of tables do not count.
+/// </summary>
 /// <remarks>
-/// It leaves out what also differs between a master and its replicas: access times, a HyperLogLog's form and cached estimate, the sign of a zero score, and a stream's counters, delivery times,
-/// idle consumers and idempotent ids. A module's value is loaded first, because its saved form differs between servers.
+/// It leaves out what also differs between a master and its replicas: access times, a HyperLogLog's form and cached estimate, the sign of a zero score, and a
+/// stream's counters, delivery times, idle consumers and idempotent ids. A module's value is loaded first, because its saved form differs between servers.
 /// </remarks>
 /// <param name="digests">Takes the keys.</param>
 /// <param name="slots">The master's slots. Its other keys belong to slot moves.</param>
@@ -44,7 +46,8 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     public SavedIndexes Indexes { get; } = new();
 
     /// <summary>The digests of the libraries, and of the search indexes and aliases that can be copied.</summary>
-    public HashSet<ulong> DigestDefinitions() => [.. Libraries, .. IndexSet.Of(Indexes).Requests.Select(request => HashChain.Of(IndexPayload.Create([request])).Value)];
+    public HashSet<ulong> DigestDefinitions() =>
+        [.. Libraries, .. IndexSet.Of(Indexes).Requests.Select(request => HashChain.Of(IndexPayload.Create([request])).Value)];
 
     public void OnSelectDatabase(int index) => _database = index;
 

@@ -6,8 +6,8 @@ using AkkaKv.Platform;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>
-/// Keeps a source that has lost its data from emptying the standby, which may be the last copy. Redis has no cluster id, and a restart begins a new history with or without files, so the number of
-/// keys decides. It need not be zero: clients write again at once.
+/// Keeps a source that has lost its data from emptying the standby, which may be the last copy. Redis has no cluster id, and a restart begins a new history
+/// with or without files, so the number of keys decides. It need not be zero: clients write again at once.
 /// </summary>
 internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive, Standby standby, CopyEndpoint source, CopyEndpoint target)
 {
@@ -38,7 +38,8 @@ internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive
             {
                 throw new BackupException(
                     BackupFailureKind.InUse,
-                    $"The source seems to have lost its data: it has {offered.KeysIn(slots)} keys in slots where the target has {held.KeysIn(slots)}. The target is unchanged. "
+                    $"The source seems to have lost its data: it has {offered.KeysIn(slots)} keys in slots where the target has {held.KeysIn(slots)}. "
+                        + $"The target is unchanged. "
                     + "Run 'akkakv copy --promote' to use the target, or add --replace --force to copy the source as it is.");
             }
         }
@@ -48,7 +49,10 @@ internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive
     private async Task<bool> HasImportedAsync(SlotSet slots, long heldKeys, CancellationToken stop) =>
         (await source.Finder.FindAsync(stop)).IsSharded && (await source.DigestAsync(expiredAtMs: 0, stop)).KeysIn(slots) * ShrinkFactorMax >= heldKeys;
 
-    /// <summary>The point's shards whose history does not continue the target's, each with the slots whose former history has ended. Slots that have only moved are left out.</summary>
+    /// <summary>
+    /// The point's shards whose history does not continue the target's, each with the slots whose former history has ended. Slots that have only moved are left
+    /// out.
+    /// </summary>
     private async Task<List<ShardPosition>> FindNewHistoriesAsync(RestorePoint point, CancellationToken stop)
     {
         if (standby.Applied is not { } applied)
@@ -85,7 +89,8 @@ internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive
         }
         catch (RdbFormatException e)
         {
-            throw new BackupException(e.IsUnsupported ? BackupFailureKind.Other : BackupFailureKind.Damaged, $"{archive.NameOfBase(chainId)} cannot be loaded: {e.Problem}");
+            throw new BackupException(
+                e.IsUnsupported ? BackupFailureKind.Other : BackupFailureKind.Damaged, $"{archive.NameOfBase(chainId)} cannot be loaded: {e.Problem}");
         }
     }
 }

@@ -58,7 +58,10 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
         }
     }
 
-    /// <summary>Disconnects blocked sentinels. A pause blocks a sentinel's PUBLISH and the PINGs behind it, so the sentinel would fail over. On a new connection it sends PING first.</summary>
+    /// <summary>
+    /// Disconnects blocked sentinels. A pause blocks a sentinel's PUBLISH and the PINGs behind it, so the sentinel would fail over. On a new connection it
+    /// sends PING first.
+    /// </summary>
     public async Task UnblockSentinelsAsync()
     {
         if (!_mayKill)
@@ -68,14 +71,16 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
 
         try
         {
-            HasSentinels = HasSentinels || (await connection.RequireAsync(["PUBSUB", "NUMSUB", RedisSentinelHello.Channel], CancellationToken.None)).Items is [_, { Integer: > 0 }];
+            HasSentinels = HasSentinels
+                || (await connection.RequireAsync(["PUBSUB", "NUMSUB", RedisSentinelHello.Channel], CancellationToken.None)).Items is [_, { Integer: > 0 }];
             if (!HasSentinels)
             {
                 return;
             }
 
             var clients = await connection.RequireAsync(["CLIENT", "LIST", "TYPE", "normal"], CancellationToken.None);
-            foreach (var client in clients.Text.Split('\n').Where(line => SentinelIdentity.ClusterIdOf(Field(line, "name=")) is not null && Field(line, "flags=").Contains('b')))
+            foreach (var client in clients.Text.Split('\n')
+                .Where(line => SentinelIdentity.ClusterIdOf(Field(line, "name=")) is not null && Field(line, "flags=").Contains('b')))
             {
                 await RequireAsync("CLIENT", "KILL", "ID", Field(client, "id="));
             }
@@ -83,13 +88,15 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
         catch (BackupException e) when (!e.IsTransient)
         {
             _mayKill = false;
-            loop.Log.Warning("If Redis Sentinels watch the source, the pause may make them fail over. Grant +pubsub|numsub +client|list +client|kill to prevent that. {0}", e.Message);
+            loop.Log.Warning("If Redis Sentinels watch the source, the pause may make them fail over. "
+                + "Grant +pubsub|numsub +client|list +client|kill to prevent that. {0}", e.Message);
         }
     }
 
     public void Dispose() => connection.Dispose();
 
-    private static string Field(string client, string prefix) => client.Split(' ').FirstOrDefault(field => field.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..] ?? "";
+    private static string Field(string client, string prefix) =>
+        client.Split(' ').FirstOrDefault(field => field.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..] ?? "";
 
     private async Task RequireAsync(params string[] words) => await connection.RequireAsync(words, CancellationToken.None);
 

@@ -29,7 +29,8 @@ internal sealed class SlotDigests
     public long KeysIn(SlotSet slots) => _keys.Where((_, slot) => slots.Has(slot)).Sum();
 
     public SlotSet SlotsDifferentFrom(SlotDigests other) =>
-        new(Enumerable.Range(0, KeySlot.Count).Where(slot => _sums[slot] != other._sums[slot] || _keys[slot] != other._keys[slot]).Select(slot => new SlotRange(slot, slot)));
+        new(Enumerable.Range(0, KeySlot.Count).Where(slot => _sums[slot] != other._sums[slot] || _keys[slot] != other._keys[slot])
+            .Select(slot => new SlotRange(slot, slot)));
 
     /// <summary>Whether every master here has the definitions of all the source's masters, and no others.</summary>
     public bool HasDefinitionsOf(SlotDigests source) => _definitions.All(digests => digests.SetEquals(source.AllDefinitions));

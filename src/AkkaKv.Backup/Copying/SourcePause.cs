@@ -1,6 +1,9 @@
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Pauses the writes at all of the source's masters for one attempt at a cutover. It ends by itself when the attempt stalls, so that a broken target cannot take the source down.</summary>
+/// <summary>
+/// Pauses the writes at all of the source's masters for one attempt at a cutover. It ends by itself when the attempt stalls, so that a broken target cannot
+/// take the source down.
+/// </summary>
 /// <param name="loop">The loop.</param>
 /// <param name="source">The source.</param>
 /// <param name="readActivity">A number that changes while the attempt makes progress.</param>

@@ -29,7 +29,10 @@ internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string so
     /// <summary>How often a point was applied.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>Whether the operator has allowed the next step to remove the target's keys. On a standby, --replace alone is not enough: it may be left over from the first start.</summary>
+    /// <summary>
+    /// Whether the operator has allowed the next step to remove the target's keys. On a standby, --replace alone is not enough: it may be left over from the
+    /// first start.
+    /// </summary>
     public bool MayReplace => options.Replaces && !HasBegun && (options.Forces || _state?.Mark is not { Job: Job });
 
     /// <summary>Changes whenever slots are rebuilt.</summary>
@@ -54,7 +57,8 @@ internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string so
 
         if (!options.Replaces && _state.Mark is { } mark)
         {
-            throw new BackupException(BackupFailureKind.InUse, $"The target belongs to a {mark.Job} from {mark.Description}, but this source is {sourceName}. Add --replace to remove the target's data.");
+            throw new BackupException(BackupFailureKind.InUse,
+                $"The target belongs to a {mark.Job} from {mark.Description}, but this source is {sourceName}. Add --replace to remove the target's data.");
         }
 
         if (!options.Replaces && _state.Keys > 0)
@@ -104,13 +108,15 @@ internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string so
     }
 
     /// <summary>While no new point arrives: detects a promotion, and rebuilds any data that the target has lost.</summary>
-    public Task WatchAsync(CancellationToken stop) => !HasBegun ? AdmitAsync(stop) : Applied is { } point ? AdvanceAsync(point, stop) : target.CommitAsync(stop);
+    public Task WatchAsync(CancellationToken stop) =>
+        !HasBegun ? AdmitAsync(stop) : Applied is { } point ? AdvanceAsync(point, stop) : target.CommitAsync(stop);
 
     /// <summary>Writes to every shard, so that the next step detects any data loss up to now.</summary>
     public Task ProbeAsync(CancellationToken stop) => target.SetCompleteAsync(true, stop);
 
     /// <summary>Lets the next run continue from here, if the target holds a point.</summary>
-    public Task SuspendAsync(CancellationToken stop) => HasBegun && Applied is { } point ? target.SuspendAsync(WorkArchive.NameOf(point), stop) : Task.CompletedTask;
+    public Task SuspendAsync(CancellationToken stop) =>
+        HasBegun && Applied is { } point ? target.SuspendAsync(WorkArchive.NameOf(point), stop) : Task.CompletedTask;
 
     /// <summary>Releases the target. After a transient failure it is still a standby.</summary>
     public async Task FinishAsync(CancellationToken stop)

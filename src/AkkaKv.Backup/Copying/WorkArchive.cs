@@ -5,7 +5,9 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>The local archive between source and target, and the recorder that fills it. It is not synced: if it is damaged, the source is read again.</summary>
+/// <summary>
+/// The local archive between source and target, and the recorder that fills it. It is not synced: if it is damaged, the source is read again.
+/// </summary>
 internal sealed class WorkArchive : IAsyncDisposable
 {
     private const long RebaseMinBytes = 1L << 30;
@@ -40,7 +42,8 @@ internal sealed class WorkArchive : IAsyncDisposable
 
     /// <summary>Finds a point by its name. The archive may have kept only an earlier point with the same offsets.</summary>
     public async Task<RestorePoint> FindAsync(string name, CancellationToken stop) =>
-        long.TryParse(name.Split('-')[0], out var timeMs) && (await Reader.FindPointsAsync(timeMs, stop)).Before is { } point && NameOf(point with { TimeMs = timeMs }) == name
+        long.TryParse(name.Split('-')[0], out var timeMs) && (await Reader.FindPointsAsync(timeMs, stop)).Before is { } point
+            && NameOf(point with { TimeMs = timeMs }) == name
             ? point with { TimeMs = timeMs }
             : throw new BackupException(BackupFailureKind.Damaged, "The work directory does not have the point at which the copy was stopped");
 

@@ -31,7 +31,8 @@ internal sealed class WorkDirectory(JobEventLoop loop, string path, IDiskFile lo
         }
         catch (IOException e) when (disk.FileExists(lockPath))
         {
-            throw new BackupException(BackupFailureKind.InUse, $"The work directory {path} cannot be locked. If another copy uses it, choose another --work-dir. {e.Message}");
+            throw new BackupException(
+                BackupFailureKind.InUse, $"The work directory {path} cannot be locked. If another copy uses it, choose another --work-dir. {e.Message}");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

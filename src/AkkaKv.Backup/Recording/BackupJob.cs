@@ -9,12 +9,14 @@ internal static class BackupJob
 {
     private const long LastFlushMaxMs = 5_000;
 
-    public static Task<BackupReport> CreateAsync(JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, JobProgress progress, CancellationToken stop) =>
+    public static Task<BackupReport> CreateAsync(
+        JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, JobProgress progress, CancellationToken stop) =>
         CreateAsync(loop, access, store, recorderOptions, new ArchiveOptions(), progress, stop);
 
     /// <summary>Stores one restore point, with bases of its own.</summary>
     public static async Task<BackupReport> CreateAsync(
-        JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, CancellationToken stop)
+        JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress,
+        CancellationToken stop)
     {
         var finder = new ClusterFinder(loop, access);
         var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, Recorder.PatienceMs, stop);
@@ -35,14 +37,19 @@ internal static class BackupJob
 
     /// <summary>Stores points until it is stopped.</summary>
     public static async Task FollowAsync(
-        JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, CancellationToken stop)
+        JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress,
+        CancellationToken stop)
     {
         var finder = new ClusterFinder(loop, access);
         var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, long.MaxValue, stop);
         var writer = await ArchiveWriter.OpenAsync(loop, store, archiveOptions with { IsContinuous = true, ClusterId = layout.ClusterId }, stop);
 
         // A chain is deleted as a whole, so data outlive the retention period by up to the life of a chain.
-        var options = recorderOptions with { RebaseAfterMs = recorderOptions.RebaseAfterMs ?? (archiveOptions.RetentionMs / 2), LastPointMs = writer.LastStored?.TimeMs ?? 0 };
+        var options = recorderOptions with
+        {
+            RebaseAfterMs = recorderOptions.RebaseAfterMs ?? (archiveOptions.RetentionMs / 2),
+            LastPointMs = writer.LastStored?.TimeMs ?? 0,
+        };
         try
         {
             var following = new Recorder(loop, finder, access, writer, options, progress).FollowAsync(stop);
@@ -78,7 +85,8 @@ internal static class BackupJob
         }
         else
         {
-            loop.Log.Warning("The store has not taken the last restore points within {0} s. The next run continues from the last stored one", LastFlushMaxMs / 1000);
+            loop.Log.Warning(
+                "The store has not taken the last restore points within {0} s. The next run continues from the last stored one", LastFlushMaxMs / 1000);
         }
     }
 }

@@ -50,7 +50,9 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
         // Drop a stalled link, because the master buffers the unread stream in memory.
         if (now - _storingSince > StoreStallMaxMs || (IsStreaming && now - _advancedAt > StreamStallMaxMs))
         {
-            Drop(_storingSince is not null || run.Writer.IsFull ? "the store takes no data, so the link is closed to spare the master" : $"{master} sends no data");
+            Drop(_storingSince is not null || run.Writer.IsFull
+                ? "the store takes no data, so the link is closed to spare the master"
+                : $"{master} sends no data");
         }
     }
 
@@ -64,7 +66,9 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
             var link = new ObserverLink(run.Loop, _connection) { Preparing = () => run.ProgressedAt = run.Loop.NowMs };
             await link.SynchronizeAsync(feed.Log?.End, dropped);
             _synchronizedAt = run.Loop.NowMs;
-            var start = link.SnapshotOffset is { } offset ? new StreamPosition(link.ReplicationId, offset, 0) : feed.Log!.End with { ReplicationId = link.ReplicationId };
+            var start = link.SnapshotOffset is { } offset
+                ? new StreamPosition(link.ReplicationId, offset, 0)
+                : feed.Log!.End with { ReplicationId = link.ReplicationId };
             _stream = new PendingStream(start);
             run.Watch(link.KeepAliveAsync(dropped));
             if (link.SnapshotOffset is not null)
@@ -102,7 +106,9 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
     private bool MayRetry(BackupException failure) =>
         _stream is null ? run.MayRetry(failure) : failure.IsTransient && _streamingSince is null && (run.IsContinuous || _storingSince is null);
 
-    /// <summary>A dropped link does not cancel a write to the store. The session lasts until the store answers, so no further snapshot is requested while it is down.</summary>
+    /// <summary>
+    /// A dropped link does not cancel a write to the store. The session lasts until the store answers, so no further snapshot is requested while it is down.
+    /// </summary>
     private async Task StoreBaseAsync(ObserverLink link, PendingStream stream, StreamPosition start, CancellationToken dropped)
     {
         feed.BeginBase(master);

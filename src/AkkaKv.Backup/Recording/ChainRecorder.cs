@@ -52,7 +52,8 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
         }
         else
         {
-            run.Loop.Log.Warning("{0} cannot continue the stream of {1}, so a new base is taken. If this happens often, raise repl-backlog-size", master, shard);
+            run.Loop.Log.Warning(
+                "{0} cannot continue the stream of {1}, so a new base is taken. If this happens often, raise repl-backlog-size", master, shard);
         }
 
         EndChain();

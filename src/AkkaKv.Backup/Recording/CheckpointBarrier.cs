@@ -1,6 +1,8 @@
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>The barrier between CHECKPOINT MARK and COMMIT. If every master is still holding its replies when the barrier opens, all were paused at that moment.</summary>
+/// <summary>
+/// The barrier between CHECKPOINT MARK and COMMIT. If every master is still holding its replies when the barrier opens, all were paused at that moment.
+/// </summary>
 internal sealed class CheckpointBarrier(JobEventLoop loop, int masters, int lengthMaxMs)
 {
     private readonly LoopSignal _ended = new(loop);

@@ -23,8 +23,8 @@ internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoi
 
     /// <summary>Why the checkpoints do not form a consistent state of the whole cluster; null if they do.</summary>
     /// <remarks>
-    /// Each master reports offset and slots atomically, and an owner that is not migrating a slot has all of its keys. A move that begins between two readings therefore does no harm,
-    /// and one that ends between them shows as a slot with two owners or none.
+    /// Each master reports offset and slots atomically, and an owner that is not migrating a slot has all of its keys. A move that begins between two readings
+    /// therefore does no harm, and one that ends between them shows as a slot with two owners or none.
     /// </remarks>
     public static string? FindMismatch(IEnumerable<Checkpoint> checkpoints, SlotSet assigned)
     {

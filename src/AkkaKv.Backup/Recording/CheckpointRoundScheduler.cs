@@ -15,7 +15,10 @@ internal sealed class CheckpointRoundScheduler(RecordingRun run, ClusterLayoutMo
     /// <summary>Why the last round could not aim for a point, or null.</summary>
     public string? Obstacle { get; private set; }
 
-    /// <summary>When the next round starts. A silent master delays the others only briefly. Masters that are always slow get more time, because otherwise no round would include all of them.</summary>
+    /// <summary>
+    /// When the next round starts. A silent master delays the others only briefly. Masters that are always slow get more time, because otherwise no round would
+    /// include all of them.
+    /// </summary>
     public long DueAt(List<ShardRecorder> shards)
     {
         if (_last is null)

@@ -23,7 +23,8 @@ internal sealed class ClusterLayoutMonitor(RecordingRun run, ClusterFinder finde
     public bool IsSuspect { get; set; }
 
     /// <summary>Waits through a failover, but fails soon if no server answers at the address.</summary>
-    public static async Task<ClusterLayout> FindFirstAsync(JobEventLoop loop, ClusterFinder finder, ServerAccess access, long patienceMs, CancellationToken stop)
+    public static async Task<ClusterLayout> FindFirstAsync(
+        JobEventLoop loop, ClusterFinder finder, ServerAccess access, long patienceMs, CancellationToken stop)
     {
         var startedAt = loop.NowMs;
         var hasAnswered = false;
@@ -84,7 +85,8 @@ internal sealed class ClusterLayoutMonitor(RecordingRun run, ClusterFinder finde
         }
         else if (clusterId.Length > 0 && clusterId != _clusterId)
         {
-            throw new BackupException(BackupFailureKind.InUse, $"The source is now cluster {clusterId} instead of {_clusterId}, and is not recorded. A new cluster needs a new archive or copy");
+            throw new BackupException(BackupFailureKind.InUse,
+                $"The source is now cluster {clusterId} instead of {_clusterId}, and is not recorded. A new cluster needs a new archive or copy");
         }
     }
 

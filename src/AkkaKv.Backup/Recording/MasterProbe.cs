@@ -127,7 +127,8 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
         }
 
         // The third column has the flags. The slots follow the eighth; migrating slots are in brackets.
-        var own = nodes.Text.Split('\n').Select(line => line.Trim().Split(' ')).FirstOrDefault(columns => columns.Length >= 8 && columns[2].Split(',').Contains("myself"))?[8..];
+        var own = nodes.Text.Split('\n').Select(line => line.Trim().Split(' '))
+            .FirstOrDefault(columns => columns.Length >= 8 && columns[2].Split(',').Contains("myself"))?[8..];
         if (own is null || !SlotSet.TryParse(string.Join(',', own.Where(range => !range.StartsWith('['))), out var slots))
         {
             throw Unreadable("CLUSTER NODES");
@@ -152,7 +153,9 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
         return new Checkpoint(Address, FindField(info, "master_replid"), offset, slots, round) { HasSplitSlot = hasSplitSlot };
     }
 
-    /// <summary>A checkpoint is dated when it is requested. If the master answers much later, writes and flushes from after that date would be restored with it.</summary>
+    /// <summary>
+    /// A checkpoint is dated when it is requested. If the master answers much later, writes and flushes from after that date would be restored with it.
+    /// </summary>
     private void RequireTimely(CheckpointRound round)
     {
         if (run.Loop.NowMs - round.StartedAt > ReadingDelayMaxMs)

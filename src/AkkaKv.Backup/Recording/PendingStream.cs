@@ -80,7 +80,10 @@ internal sealed class PendingStream(StreamPosition start)
         return _checkpoints.Dequeue();
     }
 
-    /// <summary>Sets an event's time. Operators restore to the moment before an event, so it must be later than every point without the event, and no later than any point with it.</summary>
+    /// <summary>
+    /// Sets an event's time. Operators restore to the moment before an event, so it must be later than every point without the event, and no later than any
+    /// point with it.
+    /// </summary>
     private static DatabaseEvent Date(DatabaseEvent found, long lastWithoutMs, Checkpoint firstWith)
     {
         var ranMs = found.TimeMs == 0 ? firstWith.TimeMs : found.TimeMs - firstWith.ClockSkewMs;

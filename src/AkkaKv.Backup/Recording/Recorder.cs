@@ -5,10 +5,12 @@ namespace AkkaKv.Backup.Recording;
 
 /// <summary>Records a live cluster into an archive.</summary>
 /// <remarks>
-/// Each shard has a link that brings its base and stream (<see cref="ChainRecorder"/>), and a connection that asks how much of it is committed (<see cref="MasterProbe"/>). A <see cref="CheckpointRound"/>
-/// asks all masters at once. Its checkpoints release the streams into the archive, and become a restore point if they cover all slots (<see cref="RestorePointQueue"/>).
+/// Each shard has a link that brings its base and stream (<see cref="ChainRecorder"/>), and a connection that asks how much of it is committed
+/// (<see cref="MasterProbe"/>). A <see cref="CheckpointRound"/> asks all masters at once. Its checkpoints release the streams into the archive, and become a
+/// restore point if they cover all slots (<see cref="RestorePointQueue"/>).
 /// </remarks>
-internal sealed class Recorder(JobEventLoop loop, ClusterFinder finder, ServerAccess access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)
+internal sealed class Recorder(
+    JobEventLoop loop, ClusterFinder finder, ServerAccess access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)
 {
     /// <summary>How long a single backup waits without progress.</summary>
     public const long PatienceMs = 60_000;
@@ -91,11 +93,14 @@ internal sealed class Recorder(JobEventLoop loop, ClusterFinder finder, ServerAc
             return;
         }
 
-        var due = _shards.Where(shard => shard.Feed is { IsStreaming: true, Log: { } log } && (log.StartedAt <= _rebaseRequestedAt || log.IsWorthReplacing(options, loop.NowMs)));
+        var due = _shards.Where(
+            shard => shard.Feed is { IsStreaming: true, Log: { } log } && (log.StartedAt <= _rebaseRequestedAt || log.IsWorthReplacing(options, loop.NowMs)));
         due.MinBy(shard => shard.Feed.Log!.StartedAt)?.BeginRebase();
     }
 
-    /// <summary>Resumes the last run's chains. A run that ended during a rebase has left two for one shard; the one that restore points refer to is continued.</summary>
+    /// <summary>
+    /// Resumes the last run's chains. A run that ended during a rebase has left two for one shard; the one that restore points refer to is continued.
+    /// </summary>
     private void Resume()
     {
         foreach (var chain in writer.Resumable.OrderByDescending(chain => chain.FirstPointMs))
@@ -159,7 +164,8 @@ internal sealed class Recorder(JobEventLoop loop, ClusterFinder finder, ServerAc
         if (!run.IsContinuous && stalledMs > PatienceMs + (3L * CheckpointRoundScheduler.HoldSpacing * options.HoldMs))
         {
             var detail = run.Problem is var (topic, message) ? $" {topic}: {message}." : "";
-            throw new BackupException(BackupFailureKind.Unreachable, $"The backup has made no progress for {stalledMs / 1000} s, because {obstacle ?? "the masters keep changing"}.{detail}");
+            throw new BackupException(BackupFailureKind.Unreachable,
+                $"The backup has made no progress for {stalledMs / 1000} s, because {obstacle ?? "the masters keep changing"}.{detail}");
         }
     }
 

@@ -4,7 +4,8 @@ using AkkaKv.Backup.Servers;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>The state that the parts of a running recorder share: dependencies, background tasks and current problems.</summary>
-internal sealed class RecordingRun(JobEventLoop loop, ServerAccess access, IArchiveWriter writer, RecorderOptions options, JobProgress progress, bool isContinuous)
+internal sealed class RecordingRun(
+    JobEventLoop loop, ServerAccess access, IArchiveWriter writer, RecorderOptions options, JobProgress progress, bool isContinuous)
 {
     private readonly List<Task> _tasks = [];
     private readonly HashSet<(string Topic, string Message)> _logged = [];
@@ -60,8 +61,11 @@ internal sealed class RecordingRun(JobEventLoop loop, ServerAccess access, IArch
         }
     }
 
-    /// <summary>A missing permission or command before the first point is a mistake in the setup. Later it may be a change that an operator will undo.</summary>
-    public bool MayRetry(BackupException refusal) => LastPoint is not null || !(refusal.Failure is BackupFailureKind.Denied or BackupFailureKind.Usage || IsUnknownCommand(refusal.Message));
+    /// <summary>
+    /// A missing permission or command before the first point is a mistake in the setup. Later it may be a change that an operator will undo.
+    /// </summary>
+    public bool MayRetry(BackupException refusal) =>
+        LastPoint is not null || !(refusal.Failure is BackupFailureKind.Denied or BackupFailureKind.Usage || IsUnknownCommand(refusal.Message));
 
     public static bool IsUnknownCommand(string error) => error.Contains("ERR unknown command", StringComparison.Ordinal);
 

@@ -86,7 +86,8 @@ internal sealed class RestorePointQueue(RecordingRun run, ClusterLayoutMonitor c
             return;
         }
 
-        var advice = $"the masters do not all answer within {run.Options.HoldMs} ms. Run this closer to the cluster, raise --max-pause, or give up the order across shards with --max-pause 0";
+        var advice = $"the masters do not all answer within {run.Options.HoldMs} ms. Run this closer to the cluster, raise --max-pause, "
+            + $"or give up the order across shards with --max-pause 0";
         if (!run.IsContinuous)
         {
             throw new BackupException(BackupFailureKind.Other, $"The shards cannot be backed up as of one moment: {advice}.");

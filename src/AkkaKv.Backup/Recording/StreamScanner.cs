@@ -4,7 +4,10 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Finds the ends of commands and transactions in a replication stream, notes commands about whole databases, and blanks secrets. It resumes where its input ended.</summary>
+/// <summary>
+/// Finds the ends of commands and transactions in a replication stream, notes commands about whole databases, and blanks secrets. It resumes where its input
+/// ended.
+/// </summary>
 internal sealed class StreamScanner(long offset, int database)
 {
     private const int HeaderLengthMax = 16;

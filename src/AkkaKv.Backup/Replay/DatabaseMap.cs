@@ -3,7 +3,8 @@ using AkkaKv.Backup.Archives;
 namespace AkkaKv.Backup.Replay;
 
 /// <summary>
-/// The number that each database's keys will have after the SWAPDBs that are still to come. A target cannot swap only some slots, so keys are written to their final database at once.
+/// The number that each database's keys will have after the SWAPDBs that are still to come. A target cannot swap only some slots, so keys are written to their
+/// final database at once.
 /// </summary>
 internal sealed class DatabaseMap
 {

@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Finds the inputs of a <see cref="KeySelection"/> in a log. It remembers the key names of all commands that derive one key from another, so it runs only when an input is missing.</summary>
+/// <summary>
+/// Finds the inputs of a <see cref="KeySelection"/> in a log. It remembers the key names of all commands that derive one key from another, so it runs only when
+/// an input is missing.
+/// </summary>
 internal sealed class KeyDependencyFinder(KeySelection selection)
 {
     private readonly CommandBuffer _buffer = new();
@@ -13,7 +16,8 @@ internal sealed class KeyDependencyFinder(KeySelection selection)
     /// <summary>The inputs of keys that are not needed so far.</summary>
     private readonly Dictionary<byte[], HashSet<byte[]>> _inputsOf = new(ByteKeyComparer.Instance);
 
-    public Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop) => SlicedReader.ReadAsync(name, log, Take, AddIndirectInputs, stop);
+    public Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop) =>
+        SlicedReader.ReadAsync(name, log, Take, AddIndirectInputs, stop);
 
     private ValueTask Take(ReadOnlyMemory<byte> slice)
     {

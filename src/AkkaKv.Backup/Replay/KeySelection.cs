@@ -8,8 +8,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Replay;
 
 /// <summary>
-/// The keys of a chain that are replayed: the wanted ones, and their inputs. An input is another key from which a wanted one derives, as by RENAME or SUNIONSTORE. It is replayed under a
-/// temporary name and removed at the end.
+/// The keys of a chain that are replayed: the wanted ones, and their inputs. An input is another key from which a wanted one derives, as by RENAME or
+/// SUNIONSTORE. It is replayed under a temporary name and removed at the end.
 /// </summary>
 internal sealed class KeySelection(SlotSet slots, byte[]? glob)
 {
@@ -41,7 +41,8 @@ internal sealed class KeySelection(SlotSet slots, byte[]? glob)
             return false;
         }
 
-        // The temporary name hashes to a selected slot, so that clearing the selection removes it, and to the key's own slot if possible, so that commands do not span shards.
+        // The temporary name hashes to a selected slot, so that clearing the selection removes it, and to the key's own slot if possible, so that commands do
+        // not span shards.
         var slot = KeySlot.Of(key);
         var tag = TagOfSlot.Value[slots.Has(slot) ? slot : slots.Ranges[0].First];
         _temporaryNames.Add(key.ToArray(), [.. TemporaryGlob[..^1], .. Digits(tag), (byte)'}', .. key]);
@@ -63,7 +64,9 @@ internal sealed class KeySelection(SlotSet slots, byte[]? glob)
         return tags;
     }
 
-    private bool Wants(ReadOnlySpan<byte> key) => (_hasAllSlots || slots.Has(KeySlot.Of(key))) && (glob is null || GlobPattern.IsMatch(glob, key)) && !ClusterTarget.IsMark(key);
+    private bool Wants(ReadOnlySpan<byte> key) =>
+        (_hasAllSlots || slots.Has(KeySlot.Of(key))) && (glob is null || GlobPattern.IsMatch(glob, key)) && !ClusterTarget.IsMark(key);
 
-    private byte[]? TemporaryNameOf(ReadOnlySpan<byte> key) => HasInputs && _temporaryNames.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out var name) ? name : null;
+    private byte[]? TemporaryNameOf(ReadOnlySpan<byte> key) =>
+        HasInputs && _temporaryNames.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out var name) ? name : null;
 }

@@ -110,7 +110,8 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
     {
         if ((selection.HasGlob || selection.HasInputs) && StreamCommand.ReadsByPattern(row, command))
         {
-            throw new NotSupportedException($"SORT has made {IncompatibleKey.Quote(command[_keys[^1].Position])} from keys that it does not name. Restore without --match, into an empty server");
+            throw new NotSupportedException($"SORT has made {IncompatibleKey.Quote(command[_keys[^1].Position])} from keys that it does not name. "
+                + $"Restore without --match, into an empty server");
         }
 
         var databaseAt = StreamCommand.DatabaseArgument(row, command);

@@ -6,7 +6,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>An immutable set of function libraries. Every shard's stream has the FUNCTION commands, so they are applied here, and the target gets only the result.</summary>
+/// <summary>
+/// An immutable set of function libraries. Every shard's stream has the FUNCTION commands, so they are applied here, and the target gets only the result.
+/// </summary>
 internal sealed class LibrarySet
 {
     private readonly ImmutableSortedDictionary<string, byte[]> _sources;
@@ -22,7 +24,8 @@ internal sealed class LibrarySet
     /// <summary>Of two libraries with one name, this set's is kept.</summary>
     public LibrarySet Union(LibrarySet other) => new(other._sources.SetItems(_sources));
 
-    public bool IsSameAs(LibrarySet? other) => other?.Count == Count && _sources.Values.Zip(other._sources.Values).All(pair => pair.First.AsSpan().SequenceEqual(pair.Second));
+    public bool IsSameAs(LibrarySet? other) =>
+        other?.Count == Count && _sources.Values.Zip(other._sources.Values).All(pair => pair.First.AsSpan().SequenceEqual(pair.Second));
 
     /// <summary>The set after a FUNCTION command that has succeeded.</summary>
     public LibrarySet After(string subcommand, in Arguments command)
@@ -40,10 +43,13 @@ internal sealed class LibrarySet
 
     /// <summary>One idempotent command that loads all libraries atomically, so that no client finds a function missing in between.</summary>
     public OwnedArguments ToCommand(bool keepsOthers) =>
-        new("FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), FunctionPayload.Create(_sources.Values).ToArray(), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
+        new("FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), FunctionPayload.Create(_sources.Values).ToArray(),
+            (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
 
     private static string NameOf(byte[] source) =>
-        LibraryHeader.Read(source, out var header) is { } error ? throw new NotSupportedException($"a function library cannot be loaded: {error}") : header.Name;
+        LibraryHeader.Read(source, out var header) is { } error
+            ? throw new NotSupportedException($"a function library cannot be loaded: {error}")
+            : header.Name;
 
     private static List<byte[]> ReadPayload(ReadOnlySpan<byte> payload)
     {

@@ -27,7 +27,9 @@ internal sealed record LogPath(ShardPosition Start, IReadOnlyList<(string ChainI
 
         // The former chain continues while a new base is stored, so the start may lie after that base.
         steps.Insert(0, (chainId, start.Offset, end));
-        return start.Offset > to.Offset ? null : new LogPath(start, [.. steps.Select(step => step with { From = Math.Max(step.From, start.Offset) }).Where(step => step.From < step.To)]);
+        return start.Offset > to.Offset
+            ? null
+            : new LogPath(start, [.. steps.Select(step => step with { From = Math.Max(step.From, start.Offset) }).Where(step => step.From < step.To)]);
     }
 
     /// <summary>The chain that this one replaces; null if there is none, or retention has removed it.</summary>

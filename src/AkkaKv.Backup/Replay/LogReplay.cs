@@ -131,5 +131,6 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
         _trimmed = SlotSet.None;
     }
 
-    private Task ClearAsync(SlotSet slots, int? database, CancellationToken stop) => slots.IsEmpty ? Task.CompletedTask : writer.Target.ClearAsync(slots, database, stop);
+    private Task ClearAsync(SlotSet slots, int? database, CancellationToken stop) =>
+        slots.IsEmpty ? Task.CompletedTask : writer.Target.ClearAsync(slots, database, stop);
 }

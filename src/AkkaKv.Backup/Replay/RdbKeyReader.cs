@@ -6,7 +6,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Reads an RDB key by key, expired ones included. Each value is loaded into a scratch store and removed again, so the largest value bounds the memory.</summary>
+/// <summary>
+/// Reads an RDB key by key, expired ones included. Each value is loaded into a scratch store and removed again, so the largest value bounds the memory.
+/// </summary>
 internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
 {
     private readonly RdbReader _reader;

@@ -4,7 +4,9 @@ using AkkaKv.Commands.Search;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Brings a target from one restore point to another. Slots whose history continues follow the log; all others are cleared and rebuilt from base and log.</summary>
+/// <summary>
+/// Brings a target from one restore point to another. Slots whose history continues follow the log; all others are cleared and rebuilt from base and log.
+/// </summary>
 internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarget target, JobProgress progress)
 {
     /// <summary>The stream states at the positions that earlier calls have reached.</summary>

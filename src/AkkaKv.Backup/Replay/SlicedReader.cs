@@ -7,8 +7,11 @@ internal static class SlicedReader
 {
     private const int SliceBytes = 64 * 1024;
 
-    /// <summary>Calls <paramref name="take"/> for each slice and then <paramref name="complete"/>. Their errors are reported under <paramref name="name"/>.</summary>
-    public static async Task ReadAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, Func<ReadOnlyMemory<byte>, ValueTask> take, Action complete, CancellationToken stop)
+    /// <summary>
+    /// Calls <paramref name="take"/> for each slice and then <paramref name="complete"/>. Their errors are reported under <paramref name="name"/>.
+    /// </summary>
+    public static async Task ReadAsync(
+        string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, Func<ReadOnlyMemory<byte>, ValueTask> take, Action complete, CancellationToken stop)
     {
         // Read on after an error: if a checksum then fails, that is the real cause, and its message names the exact file.
         BackupException? problem = null;

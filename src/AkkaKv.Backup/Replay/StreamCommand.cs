@@ -18,7 +18,8 @@ internal static class StreamCommand
     /// <summary>Redis's SFLUSH, which has no row in our command table.</summary>
     public static bool IsSlotFlush(in Arguments command) => Ascii.EqualsIgnoreCase(command[0], "SFLUSH"u8);
 
-    public static NotSupportedException Unsupported(in Arguments command) => new($"it has the command {IncompatibleKey.Quote(command[0])}, which AkkaKv cannot replay");
+    public static NotSupportedException Unsupported(in Arguments command) =>
+        new($"it has the command {IncompatibleKey.Quote(command[0])}, which AkkaKv cannot replay");
 
     /// <summary>PFCOUNT is propagated when it has stored its result in the value.</summary>
     public static bool WritesKeys(CommandRow row) => row.Keys.Count > 0 && (row.Has(CommandFlags.Write) || row.Name == "pfcount");
@@ -61,10 +62,15 @@ internal static class StreamCommand
     }
 
     /// <summary>The argument position of a RESTORE payload whose checksum is zero, as in Redis's atomic slot migration; otherwise 0.</summary>
-    public static int PayloadWithoutChecksum(CommandRow row, in Arguments command) => row.Name is "restore" or "restore-asking" && command[3] is [.., 0, 0, 0, 0, 0, 0, 0, 0] ? 3 : 0;
+    public static int PayloadWithoutChecksum(CommandRow row, in Arguments command) =>
+        row.Name is "restore" or "restore-asking" && command[3] is [.., 0, 0, 0, 0, 0, 0, 0, 0] ? 3 : 0;
 
-    /// <summary>The argument position of JUSTID in an XCLAIM that has it before FORCE, as only the slot migrations of Redis and Valkey write it; otherwise 0. They drop the pending id of a deleted entry, and AkkaKv does so only without JUSTID.</summary>
-    public static int ForeignJustId(CommandRow row, in Arguments command) => command.Count == 12 && row.Name == "xclaim" && command[10].SequenceEqual("JUSTID"u8) ? 10 : 0;
+    /// <summary>
+    /// The argument position of JUSTID in an XCLAIM that has it before FORCE, as only the slot migrations of Redis and Valkey write it; otherwise 0. They drop
+    /// the pending id of a deleted entry, and AkkaKv does so only without JUSTID.
+    /// </summary>
+    public static int ForeignJustId(CommandRow row, in Arguments command) =>
+        command.Count == 12 && row.Name == "xclaim" && command[10].SequenceEqual("JUSTID"u8) ? 10 : 0;
 
     /// <summary>Whether it is a SORT whose patterns read keys that it does not name.</summary>
     public static bool ReadsByPattern(CommandRow row, in Arguments command)
@@ -81,7 +87,9 @@ internal static class StreamCommand
     }
 
     public static int Number(ReadOnlySpan<byte> argument, int max = int.MaxValue) =>
-        DecimalNumber.TryParse(argument, out var number) && number >= 0 && number <= max ? (int)number : throw new InvalidDataException("a database or slot number is out of range");
+        DecimalNumber.TryParse(argument, out var number) && number >= 0 && number <= max
+            ? (int)number
+            : throw new InvalidDataException("a database or slot number is out of range");
 
     public static SlotRange Range(ReadOnlySpan<byte> first, ReadOnlySpan<byte> last)
     {

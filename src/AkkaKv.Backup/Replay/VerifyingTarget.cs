@@ -103,7 +103,8 @@ internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : ITarge
     {
         if (database >= databases)
         {
-            throw new NotSupportedException($"it has keys in database {database}, and the target's last database is {databases - 1}. Give the target more databases");
+            throw new NotSupportedException(
+                $"it has keys in database {database}, and the target's last database is {databases - 1}. Give the target more databases");
         }
     }
 }

@@ -4,7 +4,8 @@ using AkkaKv.Backup.Replay;
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>A restore point of an archive as the source of a restore.</summary>
-internal sealed class ArchiveSource(JobEventLoop loop, IArchiveReader archive, RestorePoint point, Replayer replayer, bool acceptsHalfRestored, JobProgress progress) : IRestoreSource
+internal sealed class ArchiveSource(
+    JobEventLoop loop, IArchiveReader archive, RestorePoint point, Replayer replayer, bool acceptsHalfRestored, JobProgress progress) : IRestoreSource
 {
     public IReadOnlyList<string> Users => point.Users;
 
@@ -30,7 +31,8 @@ internal sealed class ArchiveSource(JobEventLoop loop, IArchiveReader archive, R
 
         if (!point.IsOrdered)
         {
-            warnings.Add("The shards end at slightly different moments. A write from after the restored time may be there without an earlier write to another shard.");
+            warnings.Add(
+                "The shards end at slightly different moments. A write from after the restored time may be there without an earlier write to another shard.");
         }
 
         progress.Begin("verifying", bytes);
@@ -39,7 +41,8 @@ internal sealed class ArchiveSource(JobEventLoop loop, IArchiveReader archive, R
         IsHalfRestored = check.RestoreMarks.Count > 0;
         if (IsHalfRestored && !acceptsHalfRestored)
         {
-            throw new BackupException(BackupFailureKind.Damaged, "At the archive's newest point the source was in the middle of a restore, so keys may be missing. Choose a time with --at");
+            throw new BackupException(BackupFailureKind.Damaged,
+                "At the archive's newest point the source was in the middle of a restore, so keys may be missing. Choose a time with --at");
         }
 
         if (IsHalfRestored)

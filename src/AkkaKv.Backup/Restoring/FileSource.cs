@@ -8,10 +8,11 @@ namespace AkkaKv.Backup.Restoring;
 
 /// <summary>Plain RDB files, such as the dumps of all masters.</summary>
 /// <remarks>
-/// A file does not say which slots its server owned, so every key is restored. A move leaves only a part of a slot in the other shard's file. Therefore the file with the most keys of a slot
-/// is written last, and its values win.
+/// A file does not say which slots its server owned, so every key is restored. A move leaves only a part of a slot in the other shard's file. Therefore the
+/// file with the most keys of a slot is written last, and its values win.
 /// </remarks>
-internal sealed class FileSource(JobEventLoop loop, IReadOnlyList<string> paths, ITarget target, RestoreOptions options, JobProgress progress) : IRestoreSource, IDisposable
+internal sealed class FileSource(JobEventLoop loop, IReadOnlyList<string> paths, ITarget target, RestoreOptions options, JobProgress progress)
+    : IRestoreSource, IDisposable
 {
     private const int PieceBytes = 1024 * 1024;
 
@@ -62,7 +63,8 @@ internal sealed class FileSource(JobEventLoop loop, IReadOnlyList<string> paths,
         }
 
         var shared = PlanPasses(counts);
-        var warning = $"Several files have keys of the same slots ({shared.Count} in all). If a key is in two files, the file with more keys of its slot wins, or else the later file. "
+        var warning = $"Several files have keys of the same slots ({shared.Count} in all). If a key is in two files, the file with more keys of its slot wins, "
+            + $"or else the later file. "
             + "If slots were moving when the files were saved, deleted keys may be back.";
         return new RestoreReport
         {
@@ -141,7 +143,8 @@ internal sealed class FileSource(JobEventLoop loop, IReadOnlyList<string> paths,
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
         {
-            throw new BackupException(e is UnauthorizedAccessException ? BackupFailureKind.Denied : BackupFailureKind.Damaged, $"Cannot read {path}: {e.Message}");
+            throw new BackupException(
+                e is UnauthorizedAccessException ? BackupFailureKind.Denied : BackupFailureKind.Damaged, $"Cannot read {path}: {e.Message}");
         }
     }
 }

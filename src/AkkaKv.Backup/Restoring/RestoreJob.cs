@@ -7,13 +7,17 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>Restores an archive or plain files into a cluster. Everything is read and verified before the first write, and the target is marked as incomplete until the last.</summary>
+/// <summary>
+/// Restores an archive or plain files into a cluster. Everything is read and verified before the first write, and the target is marked as incomplete until the
+/// last.
+/// </summary>
 internal static class RestoreJob
 {
     private const string JobName = "restore";
     private const string TimeLabel = " as of Unix ms ";
 
-    public static async Task<RestoreReport> FromArchiveAsync(JobEventLoop loop, IArchiveStore store, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
+    public static async Task<RestoreReport> FromArchiveAsync(
+        JobEventLoop loop, IArchiveStore store, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {
         var archive = await ArchiveReader.OpenAsync(loop, store, stop);
         var choice = new RestorePointSelector(archive, options.AtMs);
@@ -31,7 +35,8 @@ internal static class RestoreJob
             catch (BackupException) when (source.IsHalfRestored && options.AtMs is null)
             {
                 // A follower of the target has archived the interrupted run of this very restore. That run's mark has the time that it chose.
-                if (FindInterruptedTime(await cluster.InspectAsync(stop), options) is not { } timeMs || timeMs >= point.TimeMs || (await archive.FindPointsAsync(timeMs, stop)).Before is not { } chosen)
+                if (FindInterruptedTime(await cluster.InspectAsync(stop), options) is not { } timeMs || timeMs >= point.TimeMs
+                    || (await archive.FindPointsAsync(timeMs, stop)).Before is not { } chosen)
                 {
                     throw;
                 }
@@ -42,7 +47,8 @@ internal static class RestoreJob
         }
     }
 
-    public static async Task<RestoreReport> FromFilesAsync(JobEventLoop loop, IReadOnlyList<string> paths, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
+    public static async Task<RestoreReport> FromFilesAsync(
+        JobEventLoop loop, IReadOnlyList<string> paths, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {
         if (paths.Count == 0)
         {
@@ -61,11 +67,20 @@ internal static class RestoreJob
 
     private static Task<ClusterTarget> OpenAsync(JobEventLoop loop, ServerAccess access, RestoreOptions options, CancellationToken stop) =>
         ClusterTarget.OpenAsync(
-            loop, access, new TargetOptions { Job = JobName, Description = ScopeOf(options) + options.Description, KeepsOtherIndexes = !options.Replaces, PatienceMs = options.PatienceMs }, stop);
+            loop, access, new TargetOptions
+            {
+                Job = JobName,
+                Description = ScopeOf(options) + options.Description,
+                KeepsOtherIndexes = !options.Replaces,
+                PatienceMs = options.PatienceMs,
+            }, stop);
 
     private static ITarget Limit(ClusterTarget cluster, RestoreOptions options) => options.Match is { } glob ? new MatchingTarget(cluster, glob) : cluster;
 
-    /// <summary>The beginning of the mark's description. It tells which keys an interrupted restore had taken over. The glob is quoted in pieces, because a long quote is cut.</summary>
+    /// <summary>
+    /// The beginning of the mark's description. It tells which keys an interrupted restore had taken over. The glob is quoted in pieces, because a long quote
+    /// is cut.
+    /// </summary>
     private static string ScopeOf(RestoreOptions options) =>
         options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => IncompatibleKey.Quote(piece)))} from " : "all keys from ";
 
@@ -75,7 +90,8 @@ internal static class RestoreJob
     private static long? FindInterruptedTime(TargetState state, RestoreOptions options) =>
         IsRepeated(state, options) && state.Mark!.Description.Split(TimeLabel) is [_, .., var time] && long.TryParse(time, out var timeMs) ? timeMs : null;
 
-    private static async Task<RestoreReport> RunAsync(IRestoreSource source, ClusterTarget cluster, RestoreOptions options, JobProgress progress, CancellationToken stop)
+    private static async Task<RestoreReport> RunAsync(
+        IRestoreSource source, ClusterTarget cluster, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {
         var report = await source.CheckAsync((await AdmitAsync(cluster, options, stop)).Databases, stop);
 

@@ -3,7 +3,10 @@ using AkkaKv.Backup.Replay;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>Chooses the restore point for a time. It has every write acknowledged before that time and few later ones. It never has a flush from that time on, which is usually what the operator wants to undo.</summary>
+/// <summary>
+/// Chooses the restore point for a time. It has every write acknowledged before that time and few later ones. It never has a flush from that time on, which is
+/// usually what the operator wants to undo.
+/// </summary>
 internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
 {
     private const long GapMinMs = 2_000;
@@ -25,18 +28,21 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         if (before is null)
         {
             var newest = await FindNewestAsync(stop);
-            throw new BackupException(BackupFailureKind.Usage, $"The archive has nothing as old as {UnixTime.Format(at)}. Choose a time from {UnixTime.Format((after ?? newest).TimeMs)} to {UnixTime.Format(newest.TimeMs)}");
+            throw new BackupException(BackupFailureKind.Usage, $"The archive has nothing as old as {UnixTime.Format(at)}. "
+                + $"Choose a time from {UnixTime.Format((after ?? newest).TimeMs)} to {UnixTime.Format(newest.TimeMs)}");
         }
 
         if (after is null || !await IsNearAsync(before, after, stop) || await HidesFlushAsync(before, after, stop))
         {
             Warnings.Add(after is null
                 ? $"The archive ends at {UnixTime.Format(before.TimeMs)}, before the requested time. Later writes are missing."
-                : $"The archive has no point between {UnixTime.Format(before.TimeMs)} and {UnixTime.Format(after.TimeMs)}. The earlier one is used, so later writes are missing.");
+                : $"The archive has no point between {UnixTime.Format(before.TimeMs)} and {UnixTime.Format(after.TimeMs)}. "
+                    + $"The earlier one is used, so later writes are missing.");
             return await CutAsync(before, before, stop);
         }
 
-        for (var next = after; next is not null && next.TimeMs - at <= OrderedWithinMs && !await HasFlushAsync(next, stop); next = (await archive.FindPointsAsync(next.TimeMs + 1, stop)).After)
+        for (var next = after; next is not null && next.TimeMs - at <= OrderedWithinMs && !await HasFlushAsync(next, stop);
+            next = (await archive.FindPointsAsync(next.TimeMs + 1, stop)).After)
         {
             if (next.IsOrdered && await IsNearAsync(before, next, stop) && !await HidesFlushAsync(before, next, stop))
             {
@@ -50,7 +56,10 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
         ?? throw new BackupException(BackupFailureKind.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
 
-    /// <summary>Whether a later point is close enough to represent the requested time. Each chain must end soon after that time, at the point or at a flush. A point that continues no earlier chain is another backup, which may already contain the data loss.</summary>
+    /// <summary>
+    /// Whether a later point is close enough to represent the requested time. Each chain must end soon after that time, at the point or at a flush. A point
+    /// that continues no earlier chain is another backup, which may already contain the data loss.
+    /// </summary>
     private async Task<bool> IsNearAsync(RestorePoint before, RestorePoint later, CancellationToken stop)
     {
         var continues = later.TimeMs == atMs;
@@ -78,7 +87,8 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
 
         // A point's offsets are taken a little after its time, so even an earlier point may have the flush.
         var clean = before;
-        while (await HasFlushAsync(clean, stop) && (await archive.FindPointsAsync(clean.TimeMs - 1, stop)).Before is { } earlier && clean.TimeMs - earlier.TimeMs <= 2 * GapMinMs)
+        while (await HasFlushAsync(clean, stop) && (await archive.FindPointsAsync(clean.TimeMs - 1, stop)).Before is { } earlier
+            && clean.TimeMs - earlier.TimeMs <= 2 * GapMinMs)
         {
             clean = earlier;
         }
@@ -127,7 +137,10 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return SlotSet.None;
     }
 
-    /// <summary>Whether a chain ended after a flush between two points, as by a full resync. The later point then has the flush's effect in a base, where it cannot be left out.</summary>
+    /// <summary>
+    /// Whether a chain ended after a flush between two points, as by a full resync. The later point then has the flush's effect in a base, where it cannot be
+    /// left out.
+    /// </summary>
     private async Task<bool> HidesFlushAsync(RestorePoint earlier, RestorePoint later, CancellationToken stop)
     {
         var ended = earlier.Shards.ToList();
@@ -171,7 +184,8 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         var chain = await archive.FindChainAsync(position.ChainId, stop);
         return FindIn(await LogPath.FindFormerAsync(archive, chain, stop)) ?? FindIn(chain);
 
-        ShardPosition? FindIn(Chain? log) => log?.Events.FirstOrDefault(it => IsUnwanted(it) && it.TimeMs - atMs <= withinMs && it.Offset < position.Offset) is { } flush
+        ShardPosition? FindIn(Chain? log) =>
+            log?.Events.FirstOrDefault(it => IsUnwanted(it) && it.TimeMs - atMs <= withinMs && it.Offset < position.Offset) is { } flush
             ? position with { ChainId = log.Id, Offset = flush.Offset }
             : null;
     }

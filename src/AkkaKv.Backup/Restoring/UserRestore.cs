@@ -63,7 +63,8 @@ internal sealed class UserRestore
         }
         catch (BackupException e) when (e.Failure is BackupFailureKind.Other or BackupFailureKind.Denied)
         {
-            Warning = "The target could not save its users to an ACL file. Run CONFIG REWRITE there, or add them to its configuration, so that they survive a restart.";
+            Warning = "The target could not save its users to an ACL file. Run CONFIG REWRITE there, or add them to its configuration, "
+                + "so that they survive a restart.";
         }
     }
 

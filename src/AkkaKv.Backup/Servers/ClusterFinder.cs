@@ -3,7 +3,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Servers;
 
-/// <summary>Finds the masters of a cluster from any of its addresses. It remembers the nodes that it discovers and asks all of them at once, so that it depends neither on the first address nor on the view of a former master. Calls may overlap.</summary>
+/// <summary>
+/// Finds the masters of a cluster from any of its addresses. It remembers the nodes that it discovers and asks all of them at once, so that it depends neither
+/// on the first address nor on the view of a former master. Calls may overlap.
+/// </summary>
 internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
 {
     /// <summary>How long other nodes may take to contradict a layout.</summary>
@@ -71,7 +74,10 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
         }
     }
 
-    /// <summary>The first layout fixes the cluster id, so it needs a master that serves. One without a lease may have lost its disk, or may have another cluster's directory.</summary>
+    /// <summary>
+    /// The first layout fixes the cluster id, so it needs a master that serves. One without a lease may have lost its disk, or may have another cluster's
+    /// directory.
+    /// </summary>
     private static bool IsServed(ClusterLayout layout, List<NodeView> views) =>
         views.Exists(node => !node.LacksLease && layout.Masters.Any(master => master.Address == node.Address));
 
@@ -86,7 +92,8 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
         catch (Exception e)
         {
             round.Views.Remove(contact);
-            round.Failures[contact] = e as BackupException ?? new BackupException(BackupFailureKind.Unreachable, $"{contact.Address} has given no usable answer: {e.Message}");
+            round.Failures[contact] = e as BackupException
+                ?? new BackupException(BackupFailureKind.Unreachable, $"{contact.Address} has given no usable answer: {e.Message}");
         }
 
         round.Pending.Remove(contact);
@@ -163,12 +170,15 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
             var nodes = views.FindAll(node => node.IsSharded && IsOurs(node));
             var masters = _shards.Choose(nodes);
             var serving = views.FindAll(node => masters.Exists(shard => shard.Address == node.Address));
-            return serving.Count > 0 && serving.TrueForAll(IsOurs) ? new ClusterLayout(masters, serving.TrueForAll(node => node.HasCheckpoints), IsSharded: true, _clusterId) : null;
+            return serving.Count > 0 && serving.TrueForAll(IsOurs)
+                ? new ClusterLayout(masters, serving.TrueForAll(node => node.HasCheckpoints), IsSharded: true, _clusterId)
+                : null;
         }
 
         if (_last is null && views.Exists(node => node.IsDataNode) && views[0] is { IsSentinel: true, Masters.Count: > 1 } sentinel)
         {
-            throw new BackupException(BackupFailureKind.Usage, $"The sentinel at {sentinel.Address} watches several masters. Name one of them: {string.Join(", ", sentinel.Masters.Select(one => one.Name))}");
+            throw new BackupException(BackupFailureKind.Usage,
+                $"The sentinel at {sentinel.Address} watches several masters. Name one of them: {string.Join(", ", sentinel.Masters.Select(one => one.Name))}");
         }
 
         master = _single.Choose(views.FindAll(node => !ClusterIds.Conflict(node.ClusterId, _clusterId) && node.Masters.Count <= 1), isFinal);
@@ -239,7 +249,8 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
 
         if (_last is null && views is [{ IsRouter: true, HasCheckpoints: false, Peers: [] }])
         {
-            return new BackupException(BackupFailureKind.Usage, $"{access.Address} is the router of an earlier release, which does not name its masters. Give the address of a data node or a sentinel");
+            return new BackupException(BackupFailureKind.Usage,
+                $"{access.Address} is the router of an earlier release, which does not name its masters. Give the address of a data node or a sentinel");
         }
 
         var reasons = views.Where(node => !IsOurs(node)).Select(node => $"{node.Address} is not known to belong to this cluster")

@@ -2,7 +2,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Servers;
 
-/// <summary>The masters of a cluster, as one node saw them. It may be out of date, so each master's own report of its role and slots takes precedence.</summary>
+/// <summary>
+/// The masters of a cluster, as one node saw them. It may be out of date, so each master's own report of its role and slots takes precedence.
+/// </summary>
 /// <param name="Masters">One for each shard, also for shards without slots.</param>
 /// <param name="HasCheckpoints">Whether the servers support CHECKPOINT. Redis, Valkey and earlier releases do not.</param>
 /// <param name="IsSharded">Whether the servers are in cluster mode.</param>

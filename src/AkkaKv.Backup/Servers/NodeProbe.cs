@@ -72,7 +72,8 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
         .Select(line => (int?)InfoLines.NumberOf(line.Value[(line.Value.LastIndexOf('=') + 1)..]))
         .FirstOrDefault();
 
-    private static SlotSet ReadSlots(string text) => SlotSet.TryParse(text, out var slots) ? slots : throw new BackupException(BackupFailureKind.Other, $"A server has listed invalid slots: {text}");
+    private static SlotSet ReadSlots(string text) =>
+        SlotSet.TryParse(text, out var slots) ? slots : throw new BackupException(BackupFailureKind.Other, $"A server has listed invalid slots: {text}");
 
     private static async Task<NodeView> AskAkkaKvAsync(ServerConnection connection, NodeView view, CancellationToken stop)
     {
@@ -94,7 +95,8 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
             IsRouter = isRouted.Integer == 1,
             ShardName = shardName.Text,
             MapVersion = mapVersion.Integer,
-            Masters = [.. masters.Items.Where(row => row.Items.Count >= 4).Select(row => new ListedMaster(row[0].Text, ReadAddress(row[1].Text), row[2].Integer, ReadSlots(row[3].Text)))],
+            Masters = [.. masters.Items.Where(row => row.Items.Count >= 4)
+                .Select(row => new ListedMaster(row[0].Text, ReadAddress(row[1].Text), row[2].Integer, ReadSlots(row[3].Text)))],
             Peers = [.. nodes.Items.Select(node => ReadAddress(node.Text))],
         };
     }
@@ -111,7 +113,8 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
             Masters =
             [
                 .. rows.Where(row => Has(row, "master") && (row.Length > 8 || !Has(row, "fail")))
-                    .Select(row => new ListedMaster(row[0], AddressOf(row), (long)InfoLines.NumberOf(row[6]), SlotsOf(row)) { ReplicaIds = [.. replicas[row[0]]] }),
+                    .Select(row =>
+                        new ListedMaster(row[0], AddressOf(row), (long)InfoLines.NumberOf(row[6]), SlotsOf(row)) { ReplicaIds = [.. replicas[row[0]]] }),
             ],
         };
 
@@ -131,7 +134,8 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
             yield break;
         }
 
-        var (password, read) = access.SentinelPassword.Length > 0 ? (access.SentinelPassword, access.ReadSentinelPasswords) : (access.Password, access.ReadPasswords);
+        var (password,
+            read) = access.SentinelPassword.Length > 0 ? (access.SentinelPassword, access.ReadSentinelPasswords) : (access.Password, access.ReadPasswords);
         yield return new ServerAccess { Address = address, Tls = access.Tls, Password = password, ReadPasswords = read };
         yield return new ServerAccess { Address = address, Tls = access.Tls, User = access.User, Password = password, ReadPasswords = read };
         yield return new ServerAccess { Address = address, Tls = access.Tls };
@@ -149,7 +153,8 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
             return ReadClusterNodes(view, (await connection.RequireAsync(["CLUSTER", "NODES"], stop)).Text);
         }
 
-        // Nodes list each other with the port, plain or TLS, that they use among themselves. If all use the same two ports, this node's listeners show which one we need.
+        // Nodes list each other with the port, plain or TLS, that they use among themselves. If all use the same two ports, this node's listeners show which
+        // one we need.
         var (plain, secure) = (ListenerPort(view.Info, "tcp"), ListenerPort(view.Info, "tls"));
         var (wanted, unwanted) = access.Tls is null ? (plain, secure) : (secure, plain);
         return view with

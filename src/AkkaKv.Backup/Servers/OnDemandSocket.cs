@@ -51,7 +51,9 @@ internal sealed class OnDemandSocket(JobEventLoop loop, ConnectedSocket socket, 
             }
         }
 
-        return _isReceiving ? $"the connection was closed{(_traffic.Received == 0 ? " before any reply. Check whether the port needs TLS or a client certificate" : "")}" : null;
+        return _isReceiving
+            ? $"the connection was closed{(_traffic.Received == 0 ? " before any reply. Check whether the port needs TLS or a client certificate" : "")}"
+            : null;
     }
 
     protected override bool OnInput()

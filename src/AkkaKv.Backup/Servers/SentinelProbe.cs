@@ -13,7 +13,8 @@ internal static class SentinelProbe
     public static async Task<NodeView> AskAsync(ServerConnection connection, NodeView view, string masterName, CancellationToken stop)
     {
         var all = (await connection.RequireAsync(["SENTINEL", "MASTERS"], stop)).Items
-            .Select(master => new ListedMaster(Field(master, "name"), AddressOf(master), (long)InfoLines.NumberOf(Field(master, "config-epoch")), SlotSet.All)).ToList();
+            .Select(master => new ListedMaster(Field(master, "name"), AddressOf(master), (long)InfoLines.NumberOf(Field(master, "config-epoch")), SlotSet.All))
+            .ToList();
         if (all.Count == 0)
         {
             throw new BackupException(BackupFailureKind.Unreachable, $"The sentinel at {view.Address} watches no master yet");
@@ -22,7 +23,8 @@ internal static class SentinelProbe
         var masters = all.FindAll(master => masterName.Length == 0 || master.Name == masterName);
         if (masters.Count == 0)
         {
-            throw new BackupException(BackupFailureKind.Usage, $"The sentinel at {view.Address} does not watch {masterName}. It watches {string.Join(", ", all.Select(master => master.Name))}");
+            throw new BackupException(BackupFailureKind.Usage,
+                $"The sentinel at {view.Address} does not watch {masterName}. It watches {string.Join(", ", all.Select(master => master.Name))}");
         }
 
         // During a failover only this command names the promoted replica, while the epoch is the new one already.
@@ -51,7 +53,8 @@ internal static class SentinelProbe
             connection.SilenceMaxMs = ListenMs;
             for (var untilMs = loop.NowMs + ListenMs; loop.NowMs < untilMs;)
             {
-                if ((await connection.ReadAsync(stop)).Items is [_, _, var greeting] && greeting.Text.Split(',') is [var host, var port, _, _, var name, _, _, _])
+                if ((await connection.ReadAsync(stop)).Items is [_, _, var greeting]
+                    && greeting.Text.Split(',') is [var host, var port, _, _, var name, _, _, _])
                 {
                     heard(NodeProbe.ReadAddress($"{host}:{port}"), name);
                 }

@@ -4,7 +4,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Servers;
 
-/// <summary>A RESP2 connection with one reader at a time. A broken or silent connection is closed, and throws a transient <see cref="BackupException"/>.</summary>
+/// <summary>
+/// A RESP2 connection with one reader at a time. A broken or silent connection is closed, and throws a transient <see cref="BackupException"/>.
+/// </summary>
 internal sealed class ServerConnection : IDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
@@ -26,11 +28,13 @@ internal sealed class ServerConnection : IDisposable
     public static async Task<ServerConnection> OpenAsync(JobEventLoop loop, ServerAccess access, HostPort address, CancellationToken stop)
     {
         var connecting = new TaskCompletionSource<ConnectResult>();
-        loop.Machine.Network.Connect(new ConnectRequest(address.Host, address.Port, access.Tls) { Timeout = ConnectTimeout }, done => loop.Post(() => connecting.SetResult(done)));
+        loop.Machine.Network.Connect(
+            new ConnectRequest(address.Host, address.Port, access.Tls) { Timeout = ConnectTimeout }, done => loop.Post(() => connecting.SetResult(done)));
         var result = await connecting.Task;
         if (!result.IsConnected)
         {
-            throw new BackupException(result.Error is AuthenticationException ? BackupFailureKind.Denied : BackupFailureKind.Unreachable, $"Cannot connect to {address}: {result.Error.Message}");
+            throw new BackupException(result.Error is AuthenticationException ? BackupFailureKind.Denied : BackupFailureKind.Unreachable,
+                $"Cannot connect to {address}: {result.Error.Message}");
         }
 
         var connection = new ServerConnection(address, new OnDemandSocket(loop, result.Socket, new TrafficCounters()));

@@ -3,10 +3,14 @@ namespace AkkaKv.Backup.Servers;
 /// <summary>Merges the views of nodes in cluster mode into one master for each shard.</summary>
 internal sealed class ShardMasterSelector
 {
-    /// <summary>The shard of each node id. Redis 7.0 has no shard ids, so a shard is named after the smallest node id that it had when it was first seen.</summary>
+    /// <summary>
+    /// The shard of each node id. Redis 7.0 has no shard ids, so a shard is named after the smallest node id that it had when it was first seen.
+    /// </summary>
     private readonly Dictionary<string, string> _names = [];
 
-    /// <summary>Whether the node lists a master that was seen in our cluster. A node's own id is no evidence, because it may have been reset and joined another cluster.</summary>
+    /// <summary>
+    /// Whether the node lists a master that was seen in our cluster. A node's own id is no evidence, because it may have been reset and joined another cluster.
+    /// </summary>
     public bool Knows(NodeView node) =>
         node.Masters.Where(master => !master.Slots.IsEmpty).Any(master => _names.ContainsKey(master.Name) || master.ReplicaIds.Any(_names.ContainsKey));
 

@@ -2,7 +2,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Servers;
 
-/// <summary>Picks the master of a cluster without shards. Redis has no cluster id, so its servers are recognised by their replication history and their processes.</summary>
+/// <summary>
+/// Picks the master of a cluster without shards. Redis has no cluster id, so its servers are recognised by their replication history and their processes.
+/// </summary>
 /// <param name="given">The address that the operator has named.</param>
 internal sealed class SingleMasterSelector(HostPort given)
 {
@@ -33,13 +35,15 @@ internal sealed class SingleMasterSelector(HostPort given)
         }
 
         // A tie goes to the present master: a replica that an operator has detached has not replaced it.
-        var best = masters.Where(node => IsOurs(node, views) && !IsDetached(node, views)).MaxBy(node => (SharesHistory(node), ListReplicas(node, views).Count(), node.RunId == _last?.RunId));
+        var best = masters.Where(node => IsOurs(node, views) && !IsDetached(node, views))
+            .MaxBy(node => (SharesHistory(node), ListReplicas(node, views).Count(), node.RunId == _last?.RunId));
         if (best is not null || !isFinal || _last is not { ClusterId.Length: 0 } || views.Any(node => Knows(node) && !_detached.Contains(node.Address)))
         {
             return best;
         }
 
-        // Servers that have all restarted cannot be recognised. Only the operator's address is trusted then. A new AkkaKv cluster may have got its id meanwhile.
+        // Servers that have all restarted cannot be recognised. Only the operator's address is trusted then. A new AkkaKv cluster may have got its id
+        // meanwhile.
         var history = views.FirstOrDefault(node => node.Address == given)?.ReplicationId;
         return masters.Find(node => node.ReplicationId == history && (node.ClusterId.Length == 0 || _last.HasCheckpoints));
     }
@@ -51,15 +55,19 @@ internal sealed class SingleMasterSelector(HostPort given)
         _detached.UnionWith(views.Where(node => node is { IsMaster: true, ClusterId: "" } && node.RunId != master.RunId).Select(node => node.Address));
         _histories.Add(master.ReplicationId);
         _processes.Add(master.RunId);
-        _processes.UnionWith(views.Where(node => node is { IsDataNode: true, IsMaster: false } && master.Peers.Contains(node.Address)).Select(node => node.RunId));
+        _processes.UnionWith(
+            views.Where(node => node is { IsDataNode: true, IsMaster: false } && master.Peers.Contains(node.Address)).Select(node => node.RunId));
     }
 
     private static IEnumerable<NodeView> ListReplicas(NodeView master, IReadOnlyList<NodeView> views) =>
         views.Where(node => node is { IsDataNode: true, IsMaster: false } && node.ReplicationId == master.ReplicationId).DistinctBy(node => node.RunId);
 
-    /// <summary>Whether an operator has detached this server from our master. A manual switchover begins in the same way, but then our master becomes its replica.</summary>
+    /// <summary>
+    /// Whether an operator has detached this server from our master. A manual switchover begins in the same way, but then our master becomes its replica.
+    /// </summary>
     private bool IsDetached(NodeView master, IReadOnlyList<NodeView> views) =>
-        master.ClusterId.Length == 0 && _detached.Contains(master.Address) && !views.Any(node => node.Address == _last?.Address && node.ReplicationId == master.ReplicationId);
+        master.ClusterId.Length == 0 && _detached.Contains(master.Address)
+            && !views.Any(node => node.Address == _last?.Address && node.ReplicationId == master.ReplicationId);
 
     private bool SharesHistory(NodeView node) => _histories.Contains(node.ReplicationId) || _histories.Contains(node.Info["master_replid2"]);
 

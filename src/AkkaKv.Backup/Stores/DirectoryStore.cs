@@ -62,7 +62,8 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
     {
         try
         {
-            return new Download(this, name, _disk.Open(source, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, FileOptions.SequentialScan), offset);
+            return new Download(
+                this, name, _disk.Open(source, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, FileOptions.SequentialScan), offset);
         }
         catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -72,7 +73,8 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
 
     public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken stop) => RunAsync("delete files in", "", stop, top =>
     {
-        foreach (var files in names.Select(name => Path.Combine(top, name)).Where(file => _disk.DirectoryExists(Path.GetDirectoryName(file)!)).GroupBy(Path.GetDirectoryName))
+        foreach (var files in names.Select(name => Path.Combine(top, name)).Where(file => _disk.DirectoryExists(Path.GetDirectoryName(file)!))
+            .GroupBy(Path.GetDirectoryName))
         {
             foreach (var file in files)
             {

@@ -1,6 +1,8 @@
 namespace AkkaKv.Backup.Stores;
 
-/// <summary>The storage for an archive's files. A file appears whole and durable or not at all, and never changes. Names are relative, with "/" between their parts.</summary>
+/// <summary>
+/// The storage for an archive's files. A file appears whole and durable or not at all, and never changes. Names are relative, with "/" between their parts.
+/// </summary>
 /// <remarks>Each call is one attempt, fails with a <see cref="BackupException"/>, and may be repeated.</remarks>
 internal interface IArchiveStore
 {

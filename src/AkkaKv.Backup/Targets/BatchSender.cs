@@ -4,7 +4,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>Applies a batch in rounds of one transaction for each shard. A command that spans shards ends the round for its slots, and is then replaced by commands that do not.</summary>
+/// <summary>
+/// Applies a batch in rounds of one transaction for each shard. A command that spans shards ends the round for its slots, and is then replaced by commands that
+/// do not.
+/// </summary>
 internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
 {
     private const int PairsPerCommandMax = 256;
@@ -120,7 +123,8 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
     {
         if (batch[index].Database >= shard.Facts.Databases)
         {
-            throw shard.Refusal(batch.Describe(index), $"it has only {shard.Facts.Databases} databases. Raise the target's akkakv.keyspace.databases and run this again.");
+            throw shard.Refusal(
+                batch.Describe(index), $"it has only {shard.Facts.Databases} databases. Raise the target's akkakv.keyspace.databases and run this again.");
         }
 
         var length = batch.BytesOf(index).Length;
@@ -169,7 +173,8 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
 
             if (first.IsPair)
             {
-                while (end < entries.Count && end - next < PairsPerCommandMax && batch[entries[end]] is { IsPair: true } pair && pair.Database == first.Database)
+                while (end < entries.Count && end - next < PairsPerCommandMax && batch[entries[end]] is { IsPair: true } pair
+                    && pair.Database == first.Database)
                 {
                     end++;
                 }
@@ -216,7 +221,8 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
             : "Check that the target runs this release, that no client writes to it and that its limits are those of the source, and run this again.";
         if (!Lost.Has(batch.SlotsOf(index)[0]))
         {
-            _errors.Add((batch.SlotsOf(index)[0], new BackupException(BackupFailureKind.Other, $"{shard.Connection.Address} has refused {batch.Describe(index)}: {error.TrimEnd('.')}. {advice}")));
+            _errors.Add((batch.SlotsOf(index)[0], new BackupException(
+                BackupFailureKind.Other, $"{shard.Connection.Address} has refused {batch.Describe(index)}: {error.TrimEnd('.')}. {advice}")));
         }
     }
 

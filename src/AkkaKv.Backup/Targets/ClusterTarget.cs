@@ -180,7 +180,8 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         {
             if (hasBegun && !_claim.Lost.IsEmpty)
             {
-                throw new BackupException(BackupFailureKind.Unreachable, $"The target has lost data just before the end of the {_options.Job}, and stays marked as incomplete. Run this again.");
+                throw new BackupException(BackupFailureKind.Unreachable,
+                    $"The target has lost data just before the end of the {_options.Job}, and stays marked as incomplete. Run this again.");
             }
         }
     }

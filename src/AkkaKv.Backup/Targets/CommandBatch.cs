@@ -71,7 +71,8 @@ internal sealed class CommandBatch
         _keys.Clear();
         if (CommandTable.Default.FindForCall(command) is not { } row || !row.AcceptsCount(command.Count) || !TryFindKeys(row, command))
         {
-            throw new BackupException(BackupFailureKind.Other, $"The source has the command {Show(command[0])}, which AkkaKv cannot apply to a key. It may belong to a module or a newer server.");
+            throw new BackupException(BackupFailureKind.Other,
+                $"The source has the command {Show(command[0])}, which AkkaKv cannot apply to a key. It may belong to a module or a newer server.");
         }
 
         if (_keys.Count == 1 || !TrySplit(database, row, command))
@@ -244,7 +245,8 @@ internal sealed class CommandBatch
         var bytes = argumentBytes + ((argumentCount + 1L) * FramingBytesMax);
         if (_bytes.WrittenCount + bytes > Array.MaxLength)
         {
-            throw new BackupException(BackupFailureKind.Other, "The source has a command or transaction of more than 2 GB, which cannot be applied. Start from a snapshot that was taken after it.");
+            throw new BackupException(BackupFailureKind.Other,
+                "The source has a command or transaction of more than 2 GB, which cannot be applied. Start from a snapshot that was taken after it.");
         }
 
         _bytes.GetSpan((int)bytes);

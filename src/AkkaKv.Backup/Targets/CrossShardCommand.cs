@@ -7,8 +7,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>
-/// Replaces a command whose keys lie on several shards. Its sources are copied to temporary keys in the destination's slot, where the command itself runs on them. Those keys exist only within one
-/// transaction. A move between lists needs just one element.
+/// Replaces a command whose keys lie on several shards. Its sources are copied to temporary keys in the destination's slot, where the command itself runs on
+/// them. Those keys exist only within one transaction. A move between lists needs just one element.
 /// </summary>
 internal sealed class CrossShardCommand
 {
@@ -32,12 +32,15 @@ internal sealed class CrossShardCommand
         _words = [.. Enumerable.Range(0, command.Count).Select(i => command[i].ToArray())];
         var keys = new List<(int Position, KeySpec Spec)>();
         KeyExtraction.TryFind(row, command, keys);
-        int[] destinations = MovesElement || Renames ? [2] : [.. keys.Where(key => !key.Spec.Flags.StartsWith("RO", StringComparison.Ordinal)).Select(key => key.Position)];
+        int[] destinations = MovesElement || Renames
+            ? [2]
+            : [.. keys.Where(key => !key.Spec.Flags.StartsWith("RO", StringComparison.Ordinal)).Select(key => key.Position)];
         if (destinations is not [var destination])
         {
             throw new BackupException(
                 BackupFailureKind.Other,
-                $"{batch.Describe(index)} cannot be applied, because its keys lie on several shards. Use a target without shards, or start from a snapshot that was taken after this command.");
+                $"{batch.Describe(index)} cannot be applied, because its keys lie on several shards. "
+                    + $"Use a target without shards, or start from a snapshot that was taken after this command.");
         }
 
         _destinationSlot = KeySlot.Of(_words[destination]);
@@ -120,7 +123,8 @@ internal sealed class CrossShardCommand
         shard.Connection.SilenceMaxMs = usualSilenceMs;
         if (value.IsError)
         {
-            onError(shard, value.Text.StartsWith("WRONGTYPE", StringComparison.Ordinal) ? value.Text : throw shard.Refusal(MovesElement ? "LINDEX" : "DUMP", value.Text));
+            onError(shard,
+                value.Text.StartsWith("WRONGTYPE", StringComparison.Ordinal) ? value.Text : throw shard.Refusal(MovesElement ? "LINDEX" : "DUMP", value.Text));
         }
 
         var expiry = await shard.ReadAsync("PEXPIRETIME", stop);

@@ -3,7 +3,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>Applies commands to a cluster exactly once, in their order for each key, whatever its shards are and through its failovers and slot moves.</summary>
+/// <summary>
+/// Applies commands to a cluster exactly once, in their order for each key, whatever its shards are and through its failovers and slot moves.
+/// </summary>
 /// <remarks>Calls must not overlap. If the cluster permanently refuses a command, a later call throws.</remarks>
 internal interface ITarget
 {
@@ -16,7 +18,10 @@ internal interface ITarget
     /// <summary>Copies a string without an expiry. Such strings travel together, which is faster.</summary>
     void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
-    /// <summary>Sends the buffered commands, and waits until there is room. The commands written between two calls become visible atomically on each shard, unless one of them spans shards.</summary>
+    /// <summary>
+    /// Sends the buffered commands, and waits until there is room. The commands written between two calls become visible atomically on each shard, unless one
+    /// of them spans shards.
+    /// </summary>
     ValueTask MakeRoomAsync(CancellationToken stop);
 
     /// <summary>Removes the keys of some slots, in one database or all, after everything that was written before.</summary>
@@ -28,6 +33,9 @@ internal interface ITarget
     /// <summary>Gives every shard these search indexes.</summary>
     Task SetIndexesAsync(IndexSet indexes, CancellationToken stop);
 
-    /// <summary>Waits until everything is acknowledged. Returns the slots whose data the cluster may have lost since the last call, as by a failover without a quorum. The caller clears and rewrites them.</summary>
+    /// <summary>
+    /// Waits until everything is acknowledged. Returns the slots whose data the cluster may have lost since the last call, as by a failover without a quorum.
+    /// The caller clears and rewrites them.
+    /// </summary>
     Task<SlotSet> CommitAsync(CancellationToken stop);
 }

@@ -3,7 +3,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>The value of a mark: a key in database 0 of each shard that tells operators of an unfinished job, and tells the job which transaction the shard has applied last.</summary>
+/// <summary>
+/// The value of a mark: a key in database 0 of each shard that tells operators of an unfinished job, and tells the job which transaction the shard has applied
+/// last.
+/// </summary>
 /// <param name="Job">"restore" or "copy".</param>
 /// <param name="Description">The job's source in words.</param>
 /// <param name="Run">A random id of the process that writes.</param>
@@ -58,7 +61,8 @@ internal sealed record MarkValue(string Job, string Description, string Run)
         }
 
         var areAllThere = marks.Count >= marks.Max(mark => mark.Marks);
-        var isUnchanged = areAllThere && shards.All(shard => shard.Facts.Imports) && first.Suspension?.Keys == shards.Sum(shard => shard.Facts.Keys) - marks.Count
+        var isUnchanged = areAllThere && shards.All(shard => shard.Facts.Imports)
+            && first.Suspension?.Keys == shards.Sum(shard => shard.Facts.Keys) - marks.Count
             && marks.All(mark => mark.Run == first.Run && mark.Suspension == first.Suspension);
         return new TargetMark(first.Job, first.Description, isUnchanged ? first.Suspension?.Position : null, areAllThere && marks.All(mark => mark.IsComplete));
     }
@@ -68,9 +72,11 @@ internal sealed record MarkValue(string Job, string Description, string Run)
         var advice = Job == "copy"
             ? "This is the target of 'akkakv copy'. Nothing expires here until the cutover or 'akkakv copy --promote'."
             : "The data are incomplete: 'akkakv restore' is running or was interrupted. If it has ended, run it again.";
-        var suspension = Suspension is var (position, keys) ? string.Create(CultureInfo.InvariantCulture, $" suspended={Uri.EscapeDataString(position)} keys={keys}") : "";
+        var suspension = Suspension is var (position,
+            keys) ? string.Create(CultureInfo.InvariantCulture, $" suspended={Uri.EscapeDataString(position)} keys={keys}") : "";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{advice}{Separator}job={Job} run={Run} sequence={Sequence} marks={Marks} loaded={(IsComplete ? "yes" : "no")}{suspension}{Separator}{Description}");
+            $"{advice}{Separator}job={Job} run={Run} sequence={Sequence} marks={Marks} "
+                + $"loaded={(IsComplete ? "yes" : "no")}{suspension}{Separator}{Description}");
     }
 }

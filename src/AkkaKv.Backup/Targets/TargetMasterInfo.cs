@@ -38,9 +38,11 @@ internal sealed class TargetMasterInfo(InfoLines info, Dictionary<string, string
     public static async Task<TargetMasterInfo> ReadAsync(ServerConnection connection, CancellationToken stop)
     {
         var info = await connection.RequireAsync(["INFO", "server", "persistence", "stats", "replication", "keyspace"], stop);
-        var settings = await connection.RequireAsync(["CONFIG", "GET", "import-mode", "databases", "masteruser", "proto-max-bulk-len", "client-query-buffer-limit"], stop);
+        var settings = await connection.RequireAsync(
+            ["CONFIG", "GET", "import-mode", "databases", "masteruser", "proto-max-bulk-len", "client-query-buffer-limit"], stop);
         return new TargetMasterInfo(new InfoLines(info.Text), settings.Items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text));
     }
 
-    public long KeysIn(int database) => (long)InfoLines.NumberOf(InfoLines.Parts(info[string.Create(CultureInfo.InvariantCulture, $"db{database}")]).GetValueOrDefault("keys", ""));
+    public long KeysIn(int database) =>
+        (long)InfoLines.NumberOf(InfoLines.Parts(info[string.Create(CultureInfo.InvariantCulture, $"db{database}")]).GetValueOrDefault("keys", ""));
 }

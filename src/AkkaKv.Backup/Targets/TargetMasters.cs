@@ -80,7 +80,9 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerAccess access, long
         return marks;
     }
 
-    /// <summary>Sends a command to the shards without slots. A shard copies users and settings when its first import begins, so it would otherwise miss a later change.</summary>
+    /// <summary>
+    /// Sends a command to the shards without slots. A shard copies users and settings when its first import begins, so it would otherwise miss a later change.
+    /// </summary>
     public async Task SendToEmptyShardsAsync(OwnedArguments command, CancellationToken stop)
     {
         foreach (var master in (await _finder.FindAsync(stop)).Masters.Where(master => Shards.All(shard => shard.Name != master.Shard)))
@@ -116,13 +118,16 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerAccess access, long
         var layout = await _finder.FindAsync(stop);
         if (!layout.HasCheckpoints)
         {
-            throw new BackupException(BackupFailureKind.Usage, $"{access.Address} cannot be a target: it is Redis, Valkey or an earlier release of AkkaKv. Use a target that runs this release.");
+            throw new BackupException(BackupFailureKind.Usage,
+                $"{access.Address} cannot be a target: it is Redis, Valkey or an earlier release of AkkaKv. Use a target that runs this release.");
         }
 
         var shards = new List<TargetShard>();
         Shards = shards;
-        await Task.WhenAll(layout.Masters.Where(master => !master.Slots.IsEmpty).Select(async master => shards.Add(await TargetShard.OpenAsync(loop, access, master, stop))));
-        if (shards.Any(shard => shard.Slots.IsEmpty) || shards.Sum(shard => shard.Slots.Count) != KeySlot.Count || !new SlotSet(shards.SelectMany(shard => shard.Slots.Ranges)).IsAll)
+        await Task.WhenAll(
+            layout.Masters.Where(master => !master.Slots.IsEmpty).Select(async master => shards.Add(await TargetShard.OpenAsync(loop, access, master, stop))));
+        if (shards.Any(shard => shard.Slots.IsEmpty) || shards.Sum(shard => shard.Slots.Count) != KeySlot.Count
+            || !new SlotSet(shards.SelectMany(shard => shard.Slots.Ranges)).IsAll)
         {
             throw new BackupException(BackupFailureKind.Unreachable, "Not every slot of the target has exactly one master.");
         }

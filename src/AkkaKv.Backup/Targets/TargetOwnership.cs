@@ -2,8 +2,14 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>One run's ownership of a target: it keeps a mark in each shard, keeps import-mode on, and uses the marks to detect lost writes after a failure.</summary>
-/// <remarks>Every transaction sets a new value of its shard's mark, under a WATCH that was acknowledged before the transaction was sent. A new connection first rewrites each mark, wherever its slot is by then. That aborts any transaction still in flight, so the value shows for certain whether the last one was applied. Any other value means lost writes, or a newer run.</remarks>
+/// <summary>
+/// One run's ownership of a target: it keeps a mark in each shard, keeps import-mode on, and uses the marks to detect lost writes after a failure.
+/// </summary>
+/// <remarks>
+/// Every transaction sets a new value of its shard's mark, under a WATCH that was acknowledged before the transaction was sent. A new connection first rewrites
+/// each mark, wherever its slot is by then. That aborts any transaction still in flight, so the value shows for certain whether the last one was applied. Any
+/// other value means lost writes, or a newer run.
+/// </remarks>
 internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, TargetOptions options)
 {
     private readonly MarkValue _identity = new(options.Job, options.Description, loop.Machine.Random.NextHex(16));
@@ -36,7 +42,8 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     /// <summary>Only an operator can tell a promoted target from one that has lost the shards with its marks.</summary>
     public static BackupException MarksAreGone(string job) => new(
         BackupFailureKind.InUse,
-        $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: start again with --replace.");
+        $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: "
+            + $"start again with --replace.");
 
     /// <summary>Like <see cref="TargetMasters.RetryAsync"/>, but the outcome of every earlier transaction is known before the step runs.</summary>
     public Task RetryAsync(Func<Task> step, CancellationToken stop) => masters.RetryAsync(
@@ -115,7 +122,8 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         await masters.EachAsync(shard => FenceAsync(shard, found, stop));
 
         // These writes follow the keys that slot moves have imported, so each mark tracks its whole shard from here on.
-        await masters.EachAsync(shard => RunAsync(shard, KeepsImportMode ? new ShardTransaction().With(0, "CONFIG", "SET", "import-mode", "yes") : new(), stop));
+        await masters.EachAsync(
+            shard => RunAsync(shard, KeepsImportMode ? new ShardTransaction().With(0, "CONFIG", "SET", "import-mode", "yes") : new(), stop));
         _marks.RemoveAll(mark => !_markOf.ContainsValue(mark));
         await RemoveMarksExceptAsync(_marks, stop);
         foreach (var shard in masters.Shards)
@@ -152,14 +160,16 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     {
         if (found.Values.Select(MarkValue.Parse).FirstOrDefault(mark => mark.Run != _identity.Run && _formerRuns?.Contains(mark.Run) != true) is { } newer)
         {
-            throw new BackupException(BackupFailureKind.InUse, $"Another {newer.Job} has taken over the target, so this {options.Job} has stopped. The other is: {newer.Description}");
+            throw new BackupException(BackupFailureKind.InUse,
+                $"Another {newer.Job} has taken over the target, so this {options.Job} has stopped. The other is: {newer.Description}");
         }
     }
 
     /// <summary>A promoted standby must not be mistaken for one that has lost its data, which would be overwritten.</summary>
     private void RefuseFinishedTarget(SortedDictionary<string, string> found)
     {
-        if (_known is { } known && found.Count == 0 && masters.Shards.Any(shard => !shard.Facts.Imports && (shard.Facts.Keys > 0 || known.Any(old => old.Facts.RunId == shard.Facts.RunId))))
+        if (_known is { } known && found.Count == 0
+            && masters.Shards.Any(shard => !shard.Facts.Imports && (shard.Facts.Keys > 0 || known.Any(old => old.Facts.RunId == shard.Facts.RunId))))
         {
             throw MarksAreGone(options.Job);
         }
@@ -260,5 +270,11 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     }
 
     private string NextValue() =>
-        (_identity with { Sequence = ++_sequence, Marks = masters.Shards.Count, IsComplete = IsComplete && Lost.IsEmpty, Suspension = Lost.IsEmpty ? Suspension : null }).ToString();
+        (_identity with
+        {
+            Sequence = ++_sequence,
+            Marks = masters.Shards.Count,
+            IsComplete = IsComplete && Lost.IsEmpty,
+            Suspension = Lost.IsEmpty ? Suspension : null,
+        }).ToString();
 }

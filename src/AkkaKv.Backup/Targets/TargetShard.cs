@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>The connection to one of the target's masters. It identifies itself as a router, so a transaction may span slots and settings reach the replicas. Between calls it is in database 0 with no reply outstanding; after an exception it is unusable.</summary>
+/// <summary>
+/// The connection to one of the target's masters. It identifies itself as a router, so a transaction may span slots and settings reach the replicas. Between
+/// calls it is in database 0 with no reply outstanding; after an exception it is unusable.
+/// </summary>
 internal sealed class TargetShard(string name, ServerConnection connection, SlotSet slots, string replicationId, TargetMasterInfo facts) : IDisposable
 {
     public string Name => name;
@@ -71,8 +74,10 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
     public async Task<IEnumerable<(string Key, string Value)>> FindMarksAsync(CancellationToken stop)
     {
         var keys = (await connection.RequireAsync(["DBSIZE"], stop)).Integer <= KeySlot.Count
-            ? (await connection.RequireAsync(["KEYS", MarkValue.KeyPattern], stop)).Items.Where(key => ImportMarkerKeys.IsKey(key.Bytes)).Select(key => key.Text)
-            : Enumerable.Range(0, KeySlot.Count).Where(slots.Has).SelectMany(slot => (string[])[MarkValue.KeyOf("restore", slot), MarkValue.KeyOf("copy", slot)]);
+            ? (await connection.RequireAsync(["KEYS", MarkValue.KeyPattern], stop)).Items.Where(key => ImportMarkerKeys.IsKey(key.Bytes))
+                .Select(key => key.Text)
+            : Enumerable.Range(0, KeySlot.Count).Where(slots.Has)
+                .SelectMany(slot => (string[])[MarkValue.KeyOf("restore", slot), MarkValue.KeyOf("copy", slot)]);
         var found = new List<(string, string)>();
         foreach (var some in keys.Chunk(8192))
         {
@@ -133,7 +138,8 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
             return connection.Refusal(command, error);
         }
 
-        return connection.Refusal(command, $"{error.TrimEnd('.')}. The target evicts nothing during an import. Raise its maxmemory, add shards or remove keys, and run this again.");
+        return connection.Refusal(
+            command, $"{error.TrimEnd('.')}. The target evicts nothing during an import. Raise its maxmemory, add shards or remove keys, and run this again.");
     }
 
     public BackupException Changed(string what) => new(BackupFailureKind.Unreachable, $"{connection.Address}: {what}");
@@ -145,6 +151,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         var reply = await connection.RequireAsync(["CHECKPOINT", "MARK", "0"], stop);
         return reply.Items is [var id, _, var text, ..] && SlotSet.TryParse(text.Text, out var slots)
             ? (id.Text, slots)
-            : throw new BackupException(BackupFailureKind.Other, $"{connection.Address} has not reported its slots. Use the same release of akkakv as the target does.");
+            : throw new BackupException(
+                BackupFailureKind.Other, $"{connection.Address} has not reported its slots. Use the same release of akkakv as the target does.");
     }
 }

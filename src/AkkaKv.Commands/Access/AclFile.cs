@@ -86,7 +86,8 @@ public static class AclFile
     /// <summary>All users as the text of a file.</summary>
     internal static string Format(AccessControl access) =>
         string.Concat(access.Users.Select(access.Files.ForSaving)
-            .Select(user => $"user {user.Name} {UserRules.Describe(user, access.RepliesAsRedis8 ? AclRuleFormat.Given : AclRuleFormat.Portable, access.RepliesAsRedis8)}\n"));
+            .Select(user => $"user {user.Name} "
+                + $"{UserRules.Describe(user, access.RepliesAsRedis8 ? AclRuleFormat.Given : AclRuleFormat.Portable, access.RepliesAsRedis8)}\n"));
 
     /// <summary>A rule is quoted only if it names an unknown command or category; other rules might contain secrets.</summary>
     private static string Describe(string place, string rule, string error) =>

@@ -6,7 +6,10 @@ internal enum AclRuleFormat
     /// <summary>Computed from the allowed commands, as Redis 7.0 shows them.</summary>
     Computed,
 
-    /// <summary><see cref="Computed"/>, or <see cref="Given"/> if the computed form would name a command newer than Redis 7.0. Older servers can read it, unless the user's own rules use newer names.</summary>
+    /// <summary>
+    /// <see cref="Computed"/>, or <see cref="Given"/> if the computed form would name a command newer than Redis 7.0. Older servers can read it, unless the
+    /// user's own rules use newer names.
+    /// </summary>
     Portable,
 
     /// <summary>In the order given, as Redis 8 shows them.</summary>

@@ -33,7 +33,9 @@ internal sealed class AclUser
     /// <summary>Whether any password is accepted (nopass).</summary>
     public bool NeedsNoPassword { get; set; }
 
-    /// <summary>sanitize-payload: true, skip-sanitize-payload: false, neither: null. Payloads are always checked here; it is kept because Redis shows it.</summary>
+    /// <summary>
+    /// sanitize-payload: true, skip-sanitize-payload: false, neither: null. Payloads are always checked here; it is kept because Redis shows it.
+    /// </summary>
     public bool? SanitizesPayload { get; set; }
 
     /// <summary>SHA-256 of the passwords, as 64 hexadecimal digits.</summary>

@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>tls-auth-clients-user: logs a client in as the first enabled user named in its certificate. If there is none, the client stays the default user and ACL LOG shows the last name.</summary>
+/// <summary>
+/// tls-auth-clients-user: logs a client in as the first enabled user named in its certificate. If there is none, the client stays the default user and ACL LOG
+/// shows the last name.
+/// </summary>
 public static class CertificateLogin
 {
     /// <summary>Logs a data node's client in, before its first request runs.</summary>
@@ -36,7 +39,9 @@ public static class CertificateLogin
     internal static AclLogEntry Refusal(IReadOnlyList<string> names) => new(AclReason.Certificate, AclOrigin.TopLevel, "", AclFile.AsBytes(names[^1]));
 
     /// <summary>
-    /// A router's clients must not inherit the user of the router's certificate. Each of its connections begins with CLIENT ROUTED. That is checked here and not by the handler, which may never run.
+    /// A router's clients must not inherit the user of the router's certificate. Each of its connections begins with CLIENT ROUTED. That is checked here and
+    /// not by the handler, which may never run.
     /// </summary>
-    private static bool IsFromRouter(in Arguments request) => request.Count > 1 && Ascii.EqualsIgnoreCase(request[0], "CLIENT"u8) && Ascii.EqualsIgnoreCase(request[1], "ROUTED"u8);
+    private static bool IsFromRouter(in Arguments request) =>
+        request.Count > 1 && Ascii.EqualsIgnoreCase(request[0], "CLIENT"u8) && Ascii.EqualsIgnoreCase(request[1], "ROUTED"u8);
 }

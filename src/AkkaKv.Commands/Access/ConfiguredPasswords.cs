@@ -5,7 +5,12 @@ using AkkaKv.Platform;
 namespace AkkaKv.Commands.Access;
 
 /// <summary>The passwords in a data node's configuration. They take precedence over passwords received from other nodes.</summary>
-/// <remarks>Nodes pass on settings made through a router for as long as one of them runs, so a rolling restart with a new password would bring the old one back. Each forwarded password is therefore preceded by a label with the fingerprint of the sender's configured password, and a node whose configuration differs keeps its own. A password that an operator sets directly has no label. The label is an ACL DELUSER of an impossible user name, which Redis and earlier releases ignore.</remarks>
+/// <remarks>
+/// Nodes pass on settings made through a router for as long as one of them runs, so a rolling restart with a new password would bring the old one back. Each
+/// forwarded password is therefore preceded by a label with the fingerprint of the sender's configured password, and a node whose configuration differs keeps
+/// its own. A password that an operator sets directly has no label. The label is an ACL DELUSER of an impossible user name, which Redis and earlier releases
+/// ignore.
+/// </remarks>
 public sealed class ConfiguredPasswords(CommandEngine engine)
 {
     private const string LabelWord = "configured-password";
@@ -22,15 +27,19 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     public string SavedDefaultMark => PasswordFingerprint.Of(engine.Access.Files.ForSaving(engine.Access.Default));
 
     /// <summary>Whether the default user has the password of <c>requirepass</c>, or is turned off.</summary>
-    public bool IsRequirePassInForce => engine.Access.Default is var user && (!user.IsEnabled || (!user.NeedsNoPassword && user.Accepts(Encoding.UTF8.GetBytes(engine.Settings.RequirePass))));
+    public bool IsRequirePassInForce =>
+        engine.Access.Default is var user && (!user.IsEnabled || (!user.NeedsNoPassword && user.Accepts(Encoding.UTF8.GetBytes(engine.Settings.RequirePass))));
 
-    /// <summary>Whether this node would refuse its own <c>masterauth</c>. A shard's nodes are normally configured alike, so its replicas could not follow a new master.</summary>
+    /// <summary>
+    /// Whether this node would refuse its own <c>masterauth</c>. A shard's nodes are normally configured alike, so its replicas could not follow a new master.
+    /// </summary>
     internal bool RefusesOwnLogin
     {
         get
         {
             string user = engine.Settings.Get(Setting.MasterUser) is { Length: > 0 } named ? AclFile.AsBytes(named) : AccessControl.DefaultName;
-            return engine.Settings.Get(Setting.TlsAuthClientsUser) == "off" && engine.Access.Authenticate(user, Encoding.UTF8.GetBytes(engine.Settings.Get(Setting.MasterPassword))) is null;
+            return engine.Settings.Get(Setting.TlsAuthClientsUser) == "off"
+                && engine.Access.Authenticate(user, Encoding.UTF8.GetBytes(engine.Settings.Get(Setting.MasterPassword))) is null;
         }
     }
 
@@ -76,7 +85,8 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     internal static string SubjectOf(string user) => $"user:{user}";
 
     /// <summary>The name under which a label refers to a parameter; null if the parameter is not a password.</summary>
-    internal static string? SubjectOf(ConfigParameter? parameter) => parameter == Setting.RequirePass ? DefaultUser : parameter == Setting.MasterPassword ? parameter.Name : null;
+    internal static string? SubjectOf(ConfigParameter? parameter) =>
+        parameter == Setting.RequirePass ? DefaultUser : parameter == Setting.MasterPassword ? parameter.Name : null;
 
     internal static bool IsLabel(byte[][] request) => request is [_, _, var name] && AclText.Of(name).StartsWith(LabelWord + " ", StringComparison.Ordinal);
 
@@ -98,7 +108,8 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
         _label = null;
         if (differs && _logged.Add(subject))
         {
-            engine.Server.Log(NoticeLevel, $"Ignoring the password for {subject} sent by another node, because the two nodes are configured with different passwords. Unless a password change is under way, configure the same one on both");
+            engine.Server.Log(NoticeLevel, $"Ignoring the password for {subject} sent by another node, because the two nodes are configured with different "
+                + $"passwords. Unless a password change is under way, configure the same one on both");
         }
 
         return differs || own == FileMark;

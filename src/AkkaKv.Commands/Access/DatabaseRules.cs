@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Access;
 
 /// <summary>Valkey's ACL rules for databases: <c>alldbs</c>, <c>resetdbs</c> and <c>db=1,2</c>.</summary>
-/// <remarks>MOVE and COPY need the selected database as well as their target. Valkey 9.1 checks only the target, which lets a user take keys out of a forbidden database.</remarks>
+/// <remarks>
+/// MOVE and COPY need the selected database as well as their target. Valkey 9.1 checks only the target, which lets a user take keys out of a forbidden
+/// database.
+/// </remarks>
 internal static class DatabaseRules
 {
     public const string Prefix = "db=";
@@ -79,7 +82,8 @@ internal static class DatabaseRules
     }
 
     /// <summary>An argument that is not a valid database number passes the ACL check; the command itself rejects it.</summary>
-    private static bool NamesForbidden(int[] allowed, ReadOnlySpan<byte> word, int count) => TryRead(word, count, out int database) && Array.BinarySearch(allowed, database) < 0;
+    private static bool NamesForbidden(int[] allowed, ReadOnlySpan<byte> word, int count) =>
+        TryRead(word, count, out int database) && Array.BinarySearch(allowed, database) < 0;
 
     private static bool UsesSelected(CommandRow row) =>
         (row.AllCategories & (AclCategories.Keyspace | AclCategories.Read | AclCategories.Write)) != 0

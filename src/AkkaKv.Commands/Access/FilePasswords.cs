@@ -3,14 +3,17 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The users whose passwords come from files. The file is their only source, so a retired password cannot return from a saved or replicated copy of the user.</summary>
+/// <summary>
+/// The users whose passwords come from files. The file is their only source, so a retired password cannot return from a saved or replicated copy of the user.
+/// </summary>
 internal sealed class FilePasswords
 {
     private readonly Dictionary<string, string[]> _hashes = new(StringComparer.Ordinal);
 
     public bool Has(string user) => _hashes.ContainsKey(user);
 
-    public void Set(string user, SecretPair passwords) => _hashes[user] = [.. passwords.Accepted.Select(password => AclUser.Hash(Encoding.UTF8.GetBytes(password))).Distinct()];
+    public void Set(string user, SecretPair passwords) =>
+        _hashes[user] = [.. passwords.Accepted.Select(password => AclUser.Hash(Encoding.UTF8.GetBytes(password))).Distinct()];
 
     /// <summary>Gives a user the passwords of its file, if it has one.</summary>
     public void ApplyTo(AclUser user)
@@ -21,7 +24,10 @@ internal sealed class FilePasswords
         }
     }
 
-    /// <summary>Whether ACL SETUSER tries to set passwords that differ from the file's. A complete user with hashes, as sent by masters and restores, is accepted, but its passwords are ignored.</summary>
+    /// <summary>
+    /// Whether ACL SETUSER tries to set passwords that differ from the file's. A complete user with hashes, as sent by masters and restores, is accepted, but
+    /// its passwords are ignored.
+    /// </summary>
     /// <param name="changed">The user with the rules applied.</param>
     /// <param name="rules">The rules.</param>
     public bool Forbids(AclUser changed, List<string> rules) =>

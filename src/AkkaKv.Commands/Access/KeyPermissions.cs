@@ -20,7 +20,10 @@ internal enum KeyPermissions
 /// <summary>A key pattern and the access that it grants.</summary>
 internal readonly record struct KeyPattern(byte[] Pattern, KeyPermissions Permissions)
 {
-    /// <summary>The ACL rule: ~pattern, %R~pattern or %W~pattern. The pattern * is written as %RW~*, because ~* means allkeys. Redis writes ~* here, and then cannot read its own file if another pattern follows.</summary>
+    /// <summary>
+    /// The ACL rule: ~pattern, %R~pattern or %W~pattern. The pattern * is written as %RW~*, because ~* means allkeys. Redis writes ~* here, and then cannot
+    /// read its own file if another pattern follows.
+    /// </summary>
     public string Rule => Permissions switch
     {
         KeyPermissions.Read => "%R~",

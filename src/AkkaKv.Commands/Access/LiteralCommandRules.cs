@@ -2,7 +2,10 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The command rules since the last <c>+@all</c> or <c>-@all</c>, in the order given. As in Redis 8, a rule replaces earlier rules for the same name and its subcommands.</summary>
+/// <summary>
+/// The command rules since the last <c>+@all</c> or <c>-@all</c>, in the order given. As in Redis 8, a rule replaces earlier rules for the same name and its
+/// subcommands.
+/// </summary>
 internal sealed class LiteralCommandRules
 {
     private readonly List<string> _rules = [];
@@ -34,7 +37,8 @@ internal sealed class LiteralCommandRules
         // Each character is a byte, so only ASCII has a case.
         string lowered = string.Concat(rule.Select(letter => char.IsAsciiLetterUpper(letter) ? char.ToLowerInvariant(letter) : letter));
         string name = lowered[1..];
-        _rules.RemoveAll(earlier => earlier.AsSpan(1).StartsWith(name, StringComparison.Ordinal) && (earlier.Length == lowered.Length || earlier[lowered.Length] == '|'));
+        _rules.RemoveAll(
+            earlier => earlier.AsSpan(1).StartsWith(name, StringComparison.Ordinal) && (earlier.Length == lowered.Length || earlier[lowered.Length] == '|'));
         _rules.Add(lowered);
         NamesNonCoreCommands |= isBeyondCore;
     }

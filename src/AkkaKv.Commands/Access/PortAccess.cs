@@ -7,7 +7,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>ACL for a port that executes its own commands, such as a sentinel's. Rules, replies and errors are the same as on a data node. Names and passwords are UTF-8 text.</summary>
+/// <summary>
+/// ACL for a port that executes its own commands, such as a sentinel's. Rules, replies and errors are the same as on a data node. Names and passwords are UTF-8
+/// text.
+/// </summary>
 public sealed class PortAccess
 {
     private readonly CommandTable _table;
@@ -80,7 +83,9 @@ public sealed class PortAccess
         }
     }
 
-    /// <summary>Checks a request. Returns the error reply and adds an ACL LOG entry if it is denied; otherwise null. <see cref="PortCommands.Find"/> gives the row.</summary>
+    /// <summary>
+    /// Checks a request. Returns the error reply and adds an ACL LOG entry if it is denied; otherwise null. <see cref="PortCommands.Find"/> gives the row.
+    /// </summary>
     public string? Refusal(PortLogin login, CommandRow row, in Arguments request, string client, long nowMs)
     {
         if (login.User.HasAllPermissions)

@@ -3,7 +3,10 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>Formats a selector as equivalent ACL rules. Command rules are computed as in Redis 7.0: start from all or no commands, apply the best-fitting categories, then correct single commands.</summary>
+/// <summary>
+/// Formats a selector as equivalent ACL rules. Command rules are computed as in Redis 7.0: start from all or no commands, apply the best-fitting categories,
+/// then correct single commands.
+/// </summary>
 internal static class SelectorDescription
 {
     private static readonly Version FirstLater = new(7, 1);
@@ -23,7 +26,10 @@ internal static class SelectorDescription
     /// <summary>The channel patterns.</summary>
     public static string Channels(AclSelector selector) => selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel));
 
-    /// <summary>The command rules. Rules for unimplemented commands cannot be computed, and their order matters to a server that has those commands, so they stay as given. So do rules for modules: Redis 7.0 has no categories for them.</summary>
+    /// <summary>
+    /// The command rules. Rules for unimplemented commands cannot be computed, and their order matters to a server that has those commands, so they stay as
+    /// given. So do rules for modules: Redis 7.0 has no categories for them.
+    /// </summary>
     public static string Commands(AclSelector selector, AclRuleFormat form)
     {
         if (form != AclRuleFormat.Given && !selector.Given.NamesNonCoreCommands)

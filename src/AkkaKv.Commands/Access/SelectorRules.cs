@@ -2,17 +2,21 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>Applies ACL rules for commands, categories, keys, channels and databases to a selector. Each method returns null, or Redis's error text for an invalid rule.</summary>
+/// <summary>
+/// Applies ACL rules for commands, categories, keys, channels and databases to a selector. Each method returns null, or Redis's error text for an invalid rule.
+/// </summary>
 internal static class SelectorRules
 {
     public const string Syntax = "Syntax error";
 
     public const string Unknown = "Unknown command or category name in ACL";
     private const string AllKeysAlready =
-        "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any effect. Try 'resetkeys' to start with an empty list of patterns";
+        "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any effect. "
+            + "Try 'resetkeys' to start with an empty list of patterns";
 
     private const string AllChannelsAlready =
-        "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have any effect. Try 'resetchannels' to start with an empty list of channels";
+        "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have any effect. "
+            + "Try 'resetchannels' to start with an empty list of channels";
 
     /// <summary>Applies one rule.</summary>
     public static string? Apply(AclSelector selector, string rule)
@@ -155,7 +159,9 @@ internal static class SelectorRules
             return error;
         }
 
-        bool isOfModule = isCategory ? AclCategoryNames.IsOfModule(AclCategoryNames.Find(name)) : FindRow(selector.Table, name.Split('|')[0])?.Module is not null;
+        bool isOfModule = isCategory
+            ? AclCategoryNames.IsOfModule(AclCategoryNames.Find(name))
+            : FindRow(selector.Table, name.Split('|')[0])?.Module is not null;
         selector.Given.Add(rule, isAbsent || isOfModule);
         return null;
     }

@@ -3,7 +3,10 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>Commands and ACL categories that AkkaKv does not implement: Redis 8's arrays and modules that are not built in. ACL rules from Redis 8 may name them, so such rules are accepted and stored, but allow nothing.</summary>
+/// <summary>
+/// Commands and ACL categories that AkkaKv does not implement: Redis 8's arrays and modules that are not built in. ACL rules from Redis 8 may name them, so
+/// such rules are accepted and stored, but allow nothing.
+/// </summary>
 internal static class UnimplementedCommands
 {
     /// <summary>The only unimplemented category that Redis 8 has without modules.</summary>
@@ -13,9 +16,12 @@ internal static class UnimplementedCommands
 
     private static readonly FrozenSet<string> Commands = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
-        "arcount", "ardel", "ardelrange", "arget", "argetrange", "argrep", "arinfo", "arinsert", "arlastitems", "arlen", "armget", "armset", "arnext", "arop", "arring", "arscan", "arseek", "arset");
+        "arcount", "ardel", "ardelrange", "arget", "argetrange", "argrep", "arinfo", "arinsert", "arlastitems", "arlen", "armget", "armset", "arnext", "arop",
+        "arring", "arscan", "arseek", "arset");
 
-    /// <summary>The prefixes (before the dot) of module commands. Other versions of the built-in modules have more commands, and stored rules may name them.</summary>
+    /// <summary>
+    /// The prefixes (before the dot) of module commands. Other versions of the built-in modules have more commands, and stored rules may name them.
+    /// </summary>
     private static readonly FrozenSet<string> Modules = BuiltInModule.All.SelectMany(module => module.Rows)
         .Where(row => row.Name.Contains('.'))
         .Select(row => row.Name.Split('.')[0])

@@ -6,7 +6,9 @@ internal static class UserRules
     private const int HashLength = 64;
     private const string InvalidHash = "The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters";
 
-    /// <summary>Applies rules in order. Returns null, or the error for the first invalid rule. An error leaves the user partly changed, so pass a copy.</summary>
+    /// <summary>
+    /// Applies rules in order. Returns null, or the error for the first invalid rule. An error leaves the user partly changed, so pass a copy.
+    /// </summary>
     /// <param name="user">The user.</param>
     /// <param name="words">The rules; a selector in parentheses may be several words.</param>
     /// <param name="invalid">The invalid rule.</param>
@@ -36,7 +38,8 @@ internal static class UserRules
     {
         IEnumerable<string> selectors = user.Selectors.Select(selector => $"({SelectorDescription.Of(selector, form)})");
         return string.Join(
-            ' ', Flags(user, asRedis8).Concat(user.PasswordHashes.Select(hash => "#" + hash)).Append(SelectorDescription.Of(user.Root, form)).Concat(selectors));
+            ' ', Flags(user, asRedis8).Concat(user.PasswordHashes.Select(hash => "#" + hash)).Append(SelectorDescription.Of(user.Root, form))
+                .Concat(selectors));
     }
 
     /// <summary>The user's flags as rules. Redis 8 always shows sanitize-payload or skip-sanitize-payload.</summary>

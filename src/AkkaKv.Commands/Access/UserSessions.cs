@@ -41,7 +41,8 @@ internal static class UserSessions
             return default;
         }
 
-        AclDenial denial = engine.Access.Check(user, row, request, origin == AclOrigin.Script ? engine.Scripts.Running.DatabaseIndex : NextDatabase(engine, session));
+        AclDenial denial = engine.Access.Check(
+            user, row, request, origin == AclOrigin.Script ? engine.Scripts.Running.DatabaseIndex : NextDatabase(engine, session));
         if (!denial.IsAllowed)
         {
             string subject = denial.Argument == 0 ? row.FullName : AclText.Of(request[denial.Argument]);
@@ -51,7 +52,9 @@ internal static class UserSessions
         return denial;
     }
 
-    /// <summary>Whether the current user may read every key. SORT's BY and GET need this, because the ACL check cannot know which keys their patterns name.</summary>
+    /// <summary>
+    /// Whether the current user may read every key. SORT's BY and GET need this, because the ACL check cannot know which keys their patterns name.
+    /// </summary>
     public static bool MayReadAllKeys(this CommandContext context) =>
         context.Session.Account is null or { HasAllPermissions: true } || context.IsFromMaster
         || context.Engine.Access.MayReadAllKeys(context.Session.Account, context.Row, context.Args, context.Database.Index);
@@ -130,9 +133,13 @@ internal static class UserSessions
         return null;
     }
 
-    /// <summary>The database in which the connection's next command runs: a queued one follows the last queued SELECT. EXEC checks each command again.</summary>
+    /// <summary>
+    /// The database in which the connection's next command runs: a queued one follows the last queued SELECT. EXEC checks each command again.
+    /// </summary>
     private static int NextDatabase(CommandEngine engine, ClientSession session) =>
-        session.Transaction?.LastSelect is { } select && DatabaseRules.TryRead(select.Arguments.View[1], engine.Access.DatabaseCount, out int database) ? database : session.DatabaseIndex;
+        session.Transaction?.LastSelect is { } select && DatabaseRules.TryRead(select.Arguments.View[1], engine.Access.DatabaseCount, out int database)
+            ? database
+            : session.DatabaseIndex;
 
     private static bool MayKeepSubscriptions(AclUser user, Subscriptions subscriptions) =>
         subscriptions.Channels.All(channel => AccessControl.MayUseChannel(user, channel, isPattern: false))

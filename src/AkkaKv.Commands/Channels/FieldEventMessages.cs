@@ -4,7 +4,9 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Commands.Channels;
 
-/// <summary>The channels and payloads of Redis 8.8's events for hash fields. A field list reads <c>1:a,2:bc</c>: each name is prefixed with its length.</summary>
+/// <summary>
+/// The channels and payloads of Redis 8.8's events for hash fields. A field list reads <c>1:a,2:bc</c>: each name is prefixed with its length.
+/// </summary>
 internal static class FieldEventMessages
 {
     public static void Publish(PubSubHub hub, KeyspaceEvents configured, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, List<byte[]> fields, int database)

@@ -35,7 +35,9 @@ public sealed class PubSubHub
     /// <summary>How many sessions listen to the shard channel <paramref name="channel"/>.</summary>
     public int CountShardListeners(ReadOnlySpan<byte> channel) => Count(_shardChannels, channel);
 
-    /// <summary>Delivers <paramref name="message"/> to the listeners of <paramref name="channel"/> and of patterns that match it; returns how many got it.</summary>
+    /// <summary>
+    /// Delivers <paramref name="message"/> to the listeners of <paramref name="channel"/> and of patterns that match it; returns how many got it.
+    /// </summary>
     public long Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Publish(channel, message, isFromElsewhere: false);
 
     /// <summary>Delivers a message published on another shard. Skips routed clients: they subscribe on every shard and already have it.</summary>
@@ -158,7 +160,9 @@ public sealed class PubSubHub
     internal bool UnsubscribeShard(ClientSession session, ReadOnlySpan<byte> channel) =>
         Remove(_shardChannels, SubscriptionsOf(session).ShardChannels, session, channel);
 
-    /// <summary>Unsubscribes and notifies the subscribers of a shard channel whose slot has moved away. Routers subscribe on every shard and stay subscribed.</summary>
+    /// <summary>
+    /// Unsubscribes and notifies the subscribers of a shard channel whose slot has moved away. Routers subscribe on every shard and stay subscribed.
+    /// </summary>
     internal void EndShardChannel(byte[] channel)
     {
         if (!_shardChannels.TryGetValue(channel, out HashSet<ClientSession>? listeners))

@@ -5,8 +5,15 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>The cursor of CLUSTERSCAN: <c>version.base.table-{tag}-position</c>. The tag hashes to <see cref="Slot"/>, so clients and routers send it to that slot's shard as if it were a key.</summary>
-/// <remarks>All slots below <see cref="Slot"/> are done. Keys are not indexed by slot, so one pass over a shard's hash table returns the keys of all its slots from <see cref="Slot"/> on. While the slot map is unchanged, every shard that owns a slot from <see cref="Base"/> up to <see cref="Slot"/> is therefore done too. After a map change only the first rule holds, and some keys are returned twice.</remarks>
+/// <summary>
+/// The cursor of CLUSTERSCAN: <c>version.base.table-{tag}-position</c>. The tag hashes to <see cref="Slot"/>, so clients and routers send it to that slot's
+/// shard as if it were a key.
+/// </summary>
+/// <remarks>
+/// All slots below <see cref="Slot"/> are done. Keys are not indexed by slot, so one pass over a shard's hash table returns the keys of all its slots from
+/// <see cref="Slot"/> on. While the slot map is unchanged, every shard that owns a slot from <see cref="Base"/> up to <see cref="Slot"/> is therefore done too.
+/// After a map change only the first rule holds, and some keys are returned twice.
+/// </remarks>
 /// <param name="Slot">The first slot that is not done.</param>
 /// <param name="MapVersion">The slot map version under which the passes since <paramref name="Base"/> began; 0 if none has begun.</param>
 /// <param name="Base">The slot at which the first of those passes began.</param>
@@ -44,7 +51,9 @@ internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int
         return true;
     }
 
-    /// <summary>The cursor from which the owner of <see cref="Slot"/> continues. The pass restarts if the hash table differs or the slot arrived after the pass began.</summary>
+    /// <summary>
+    /// The cursor from which the owner of <see cref="Slot"/> continues. The pass restarts if the hash table differs or the slot arrived after the pass began.
+    /// </summary>
     public ClusterCursor Resume(SlotMap map, uint table)
     {
         if (Position != 0 && Table == table && MapVersion <= map.Version && map.SinceOf(Slot) <= MapVersion)

@@ -6,17 +6,29 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Makes a newly started data node wait for the users and settings that were set through a router; its own files may lack them. Until then it serves no data or messages, and clients cannot grant themselves permissions. Any master that owns slots can supply them.</summary>
-/// <remarks>A master that owns slots does not wait, because it may be the only one. Times are monotonic milliseconds, except those named <c>nowMs</c>.</remarks>
+/// <summary>
+/// Makes a newly started data node wait for the users and settings that were set through a router; its own files may lack them. Until then it serves no data or
+/// messages, and clients cannot grant themselves permissions. Any master that owns slots can supply them.
+/// </summary>
+/// <remarks>
+/// A master that owns slots does not wait, because it may be the only one. Times are monotonic milliseconds, except those named <c>nowMs</c>.
+/// </remarks>
 public sealed class ClusterSettingsWait : ISessionHost
 {
-    /// <summary>Masters of earlier releases do not answer the request. They send the settings at the start of the replication stream or of a slot import, which takes far less than this.</summary>
+    /// <summary>
+    /// Masters of earlier releases do not answer the request. They send the settings at the start of the replication stream or of a slot import, which takes
+    /// far less than this.
+    /// </summary>
     private const long StreamMs = 3_000;
 
-    /// <summary>How long a master that did not wait keeps requesting the settings. It may have replaced a lost shard, or lost the settings in a restart.</summary>
+    /// <summary>
+    /// How long a master that did not wait keeps requesting the settings. It may have replaced a lost shard, or lost the settings in a restart.
+    /// </summary>
     private const long AskOnMs = 5_000;
 
-    /// <summary>How long it keeps requesting them if other shards own slots. A killed node reaches those shards only after it rejoins the cluster, which can be slow.</summary>
+    /// <summary>
+    /// How long it keeps requesting them if other shards own slots. A killed node reaches those shards only after it rejoins the cluster, which can be slow.
+    /// </summary>
     private const long AskOthersMs = 300_000;
 
     private bool _isReceived;
@@ -35,7 +47,8 @@ public sealed class ClusterSettingsWait : ISessionHost
 
     /// <summary>Whether this node's users and settings are authoritative: routers send their changes to it.</summary>
     public static bool IsSource(CommandEngine engine) =>
-        !engine.Replication.IsReplica && engine.Server.Loading is null && engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
+        !engine.Replication.IsReplica && engine.Server.Loading is null && engine.Cluster is { View.Map: { } map } cluster
+            && map.RangesOf(cluster.ShardName).Count > 0;
 
     /// <summary>Call several times a second. Returns whether the settings should still be requested.</summary>
     public bool Poll(CommandEngine engine, long now)
@@ -49,11 +62,15 @@ public sealed class ClusterSettingsWait : ISessionHost
         }
 
         _overSince ??= IsOn ? null : now;
-        bool hasOthers = IsSource(engine) && engine.Cluster is { View.Map: { } map } cluster && map.Shards.Any(shard => shard != cluster.ShardName && map.RangesOf(shard).Count > 0);
+        bool hasOthers = IsSource(engine) && engine.Cluster is { View.Map: { } map } cluster
+            && map.Shards.Any(shard => shard != cluster.ShardName && map.RangesOf(shard).Count > 0);
         return !_isReceived && !(now - _overSince >= (hasOthers ? AskOthersMs : AskOnMs));
     }
 
-    /// <summary>Applies the requests with which a master describes its users and settings. Values already set by this node's own replication stream are at least as new, and are kept.</summary>
+    /// <summary>
+    /// Applies the requests with which a master describes its users and settings. Values already set by this node's own replication stream are at least as new,
+    /// and are kept.
+    /// </summary>
     public void Receive(CommandEngine engine, IReadOnlyList<byte[][]> requests, long nowMs)
     {
         if (_isReceived)
@@ -116,7 +133,8 @@ public sealed class ClusterSettingsWait : ISessionHost
         }
 
         _wasOpen = false;
-        foreach (ClientSession session in engine.Sessions.All.Where(one => one is { Kind: SessionKind.Normal, Import: null, IsAuthenticated: true } && one.Account == engine.Access.Default).ToList())
+        foreach (ClientSession session in engine.Sessions.All.Where(one => one is { Kind: SessionKind.Normal, Import: null, IsAuthenticated: true }
+            && one.Account == engine.Access.Default).ToList())
         {
             engine.Closing.Dismiss(session, "it connected before this node knew the cluster's users");
         }

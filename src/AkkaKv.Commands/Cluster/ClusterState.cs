@@ -34,7 +34,10 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The version of the slot map that the host has on disk; null if it does not persist the map.</summary>
     public long? DurableMapVersion { get; set; }
 
-    /// <summary>Whether the map of <see cref="View"/> is on disk. Keys are deleted only under such a map, so that sentinels that lose their state can learn the new owner.</summary>
+    /// <summary>
+    /// Whether the map of <see cref="View"/> is on disk. Keys are deleted only under such a map, so that sentinels that lose their state can learn the new
+    /// owner.
+    /// </summary>
     public bool IsMapDurable => !(DurableMapVersion < View.Map?.Version);
 
     /// <summary>Whether the slots and the nodes of all shards are known.</summary>
@@ -120,9 +123,13 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
         UpdateHolds();
     }
 
-    /// <summary>Whether requests for a slot must wait because its owner is being decided: the slot is being handed over or received, or a former master began to move it.</summary>
+    /// <summary>
+    /// Whether requests for a slot must wait because its owner is being decided: the slot is being handed over or received, or a former master began to move
+    /// it.
+    /// </summary>
     public bool Holds(int slot) => HoldsAny
-        && ((IsHolding && OwnMove!.Has(slot)) || (Import is { IsComplete: true } import && import.Move.Has(slot) && !Owns(slot)) || _rights.IsMovedByAnother(slot));
+        && ((IsHolding && OwnMove!.Has(slot)) || (Import is { IsComplete: true } import && import.Move.Has(slot) && !Owns(slot))
+            || _rights.IsMovedByAnother(slot));
 
     /// <summary>The unfinished moves of a former master of this shard. They must end before their slots are served.</summary>
     public IEnumerable<SlotMove> MovesLeftBehind => View.Map?.Moves.Where(move => move.From == ShardName && move.Id != OwnMove?.Id) ?? [];

@@ -2,7 +2,11 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Tracks the foreign slots whose owner provably has the keys, so that the local copies may be deleted. Proof comes only from a move that this node saw both in progress and finished, or from the source of an import. A map that merely names another owner proves nothing: the keys may come from a backup, and the map from sentinels that lost their state.</summary>
+/// <summary>
+/// Tracks the foreign slots whose owner provably has the keys, so that the local copies may be deleted. Proof comes only from a move that this node saw both in
+/// progress and finished, or from the source of an import. A map that merely names another owner proves nothing: the keys may come from a backup, and the map
+/// from sentinels that lost their state.
+/// </summary>
 internal sealed class ForeignKeyRemovalProofs
 {
     private readonly Origin[] _origins = new Origin[KeySlot.Count];

@@ -5,8 +5,9 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Cluster;
 
 /// <summary>
-/// Keys of slots that this shard does not own: keys of an import, leftovers of a move, and stray keys, which came with a file or are of unknown origin. No client sees them, and they neither
-/// expire nor are evicted. A master removes those that <see cref="ForeignKeyRemovalProofs"/> allows, a few at a time, and warns of stray keys.
+/// Keys of slots that this shard does not own: keys of an import, leftovers of a move, and stray keys, which came with a file or are of unknown origin. No
+/// client sees them, and they neither expire nor are evicted. A master removes those that <see cref="ForeignKeyRemovalProofs"/> allows, a few at a time, and
+/// warns of stray keys.
 /// </summary>
 internal sealed class ForeignKeys(CommandEngine engine)
 {
@@ -29,7 +30,8 @@ internal sealed class ForeignKeys(CommandEngine engine)
 
     /// <summary>The slots that have stray keys: no import needs them, and nothing proves that their owner has them.</summary>
     public IEnumerable<int> StraySlots => MayHaveAny && engine.Cluster is { View.Map: { } map } cluster
-        ? Enumerable.Range(0, KeySlot.Count).Where(slot => !cluster.Owns(slot) && !Proofs.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)
+        ? Enumerable.Range(0, KeySlot.Count)
+            .Where(slot => !cluster.Owns(slot) && !Proofs.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)
         : [];
 
     /// <summary>False on most masters, which can then skip counting foreign keys. A replica can receive them at any time.</summary>
@@ -45,7 +47,9 @@ internal sealed class ForeignKeys(CommandEngine engine)
         RequestRecheck();
     }
 
-    /// <summary>Called on a replica when the master has changed a key. If the key exists, its slot may be returning by a move that this node has not seen yet.</summary>
+    /// <summary>
+    /// Called on a replica when the master has changed a key. If the key exists, its slot may be returning by a move that this node has not seen yet.
+    /// </summary>
     public void ChangedByMaster(Database database, ReadOnlySpan<byte> key)
     {
         int slot = KeySlot.Of(key);
@@ -159,8 +163,10 @@ internal sealed class ForeignKeys(CommandEngine engine)
         {
             engine.Server.Log(
                 3,
-                $"This node holds {count} keys of slots that its shard does not own. They are kept and take memory, but are not served or counted. If they come from a backup, load that file "
-                + "into a standalone node and copy the keys through a router. If the other shards have them, as after a restart during a slot move, remove them with CLUSTER DELSTRAYKEYS");
+                $"This node holds {count} keys of slots that its shard does not own. They are kept and take memory, but are not served or counted. "
+                    + $"If they come from a backup, load that file "
+                + "into a standalone node and copy the keys through a router. If the other shards have them, as after a restart during a slot move, "
+                + "remove them with CLUSTER DELSTRAYKEYS");
         }
 
         _strayKeysReported = count;

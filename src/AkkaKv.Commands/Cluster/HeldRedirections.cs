@@ -2,8 +2,14 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Holds requests briefly while a node cannot redirect them: it has just started, or it has handed over its role and the sentinels have not announced the new master yet.</summary>
-/// <remarks>Client libraries follow a redirection at once and fetch the slot map. A successor that has not taken over would redirect them back, and they treat a map that contradicts the redirection as an error.</remarks>
+/// <summary>
+/// Holds requests briefly while a node cannot redirect them: it has just started, or it has handed over its role and the sentinels have not announced the new
+/// master yet.
+/// </summary>
+/// <remarks>
+/// Client libraries follow a redirection at once and fetch the slot map. A successor that has not taken over would redirect them back, and they treat a map
+/// that contradicts the redirection as an error.
+/// </remarks>
 internal sealed class HeldRedirections(CommandEngine engine)
 {
     /// <summary>An update that takes longer may never arrive, and client libraries give up after about five seconds.</summary>
@@ -15,7 +21,9 @@ internal sealed class HeldRedirections(CommandEngine engine)
     /// <summary>Whether a request that would get this error waits instead, as <see cref="Sessions.BlockedByMove"/>.</summary>
     public bool Holds(ReadOnlySpan<byte> error) => _isHolding && SlotCheck.IsRedirection(error);
 
-    /// <summary>Rechecks after a change of role or cluster view, and periodically. <see cref="BlockedSessions.ResumeReady"/> then resumes the released requests.</summary>
+    /// <summary>
+    /// Rechecks after a change of role or cluster view, and periodically. <see cref="BlockedSessions.ResumeReady"/> then resumes the released requests.
+    /// </summary>
     public void Update(long nowMs)
     {
         bool isUnsettled = engine.Cluster is { Bootstrap: null, ShardName.Length: > 0 } cluster

@@ -10,7 +10,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Checks that this node serves a request's keys, in the order of Redis's getNodeByQuery: unassigned slot, keys in different slots, slot of another shard. For EXEC, all keys of the transaction are checked together.</summary>
+/// <summary>
+/// Checks that this node serves a request's keys, in the order of Redis's getNodeByQuery: unassigned slot, keys in different slots, slot of another shard. For
+/// EXEC, all keys of the transaction are checked together.
+/// </summary>
 /// <param name="engine">The engine.</param>
 internal sealed class SlotCheck(CommandEngine engine)
 {
@@ -72,7 +75,8 @@ internal sealed class SlotCheck(CommandEngine engine)
             return CrossSlot;
         }
 
-        if (cluster.HasUncoveredSlots && engine.Settings is { RequiresFullCoverage: true } settings && !(settings.AllowsPubSubWhenDown && row.Has(CommandFlags.PubSub)))
+        if (cluster.HasUncoveredSlots && engine.Settings is { RequiresFullCoverage: true } settings
+            && !(settings.AllowsPubSubWhenDown && row.Has(CommandFlags.PubSub)))
         {
             if (!settings.AllowsReadsWhenDown)
             {
@@ -111,7 +115,9 @@ internal sealed class SlotCheck(CommandEngine engine)
         return !engine.Replication.IsReplica || session.IsRouted || mayRead ? default : Moved(cluster, slots.First);
     }
 
-    /// <summary>Whether a request must wait because one of its slots is being handed over. Commands that may use undeclared keys wait too, alone or in a transaction.</summary>
+    /// <summary>
+    /// Whether a request must wait because one of its slots is being handed over. Commands that may use undeclared keys wait too, alone or in a transaction.
+    /// </summary>
     public bool IsHeld(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
     {
         if (!cluster.HoldsAny || !cluster.IsKnown || engine.Replication.IsReplica || IsCheckedAtExec(session, row))

@@ -23,7 +23,8 @@ internal sealed class SlotImports(CommandEngine engine)
             return "TRYAGAIN This node has not heard yet that slots come to it";
         }
 
-        // The source may have abandoned this connection and delivered the keys on another one; a role change erases the record of that. Restarting the import would remove those keys.
+        // The source may have abandoned this connection and delivered the keys on another one; a role change erases the record of that. Restarting the import
+        // would remove those keys.
         if (session.Id <= _lastIdOfFormerRole)
         {
             return "ERR This node has changed its role since the connection was made";
@@ -88,7 +89,9 @@ internal sealed class SlotImports(CommandEngine engine)
         return null;
     }
 
-    /// <summary>Discards an incomplete import when the source disconnects. A complete one is kept, because this shard may become the owner at any moment.</summary>
+    /// <summary>
+    /// Discards an incomplete import when the source disconnects. A complete one is kept, because this shard may become the owner at any moment.
+    /// </summary>
     public void SourceDisconnected(SlotImport import)
     {
         import.Session = null;
@@ -109,7 +112,8 @@ internal sealed class SlotImports(CommandEngine engine)
         long limit = engine.Settings.MaxMemory;
         import.Failure = $"OOM The slots do not fit into the target's maxmemory of {limit} bytes; raise it or move fewer slots";
         _tooLarge = (import, limit);
-        engine.Server.Log(3, $"The import of slots {import.Move} has failed: they do not fit into maxmemory ({limit} bytes). The source keeps them. Raise maxmemory or move fewer slots");
+        engine.Server.Log(3, $"The import of slots {import.Move} has failed: they do not fit into maxmemory ({limit} bytes). The source keeps them. "
+            + $"Raise maxmemory or move fewer slots");
         Discard(import);
         return true;
     }
@@ -133,7 +137,8 @@ internal sealed class SlotImports(CommandEngine engine)
 
         engine.Cluster.SetImport(null);
 
-        // The import's connection must not become an ordinary client: writes still in flight could arrive after another attempt has imported the slots, and be applied twice.
+        // The import's connection must not become an ordinary client: writes still in flight could arrive after another attempt has imported the slots, and be
+        // applied twice.
         import.Failure ??= "ERR The import of these slots has ended";
     }
 

@@ -3,7 +3,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Measures the memory and command count of each slot when a master is asked to shed load; counting all the time would slow every command. It scans all keys between requests, because a sample would miss the few large keys that matter most.</summary>
+/// <summary>
+/// Measures the memory and command count of each slot when a master is asked to shed load; counting all the time would slow every command. It scans all keys
+/// between requests, because a sample would miss the few large keys that matter most.
+/// </summary>
 /// <param name="store">The keys.</param>
 internal sealed class SlotLoadSurvey(Store store)
 {

@@ -1,8 +1,8 @@
 namespace AkkaKv.Commands.Cluster;
 
 /// <summary>
-/// The memory of each slot's keys, for CLUSTER SLOT-STATS. It is measured when a client asks, because keeping count would cost every write. A large data set is measured between
-/// requests while that client waits.
+/// The memory of each slot's keys, for CLUSTER SLOT-STATS. It is measured when a client asks, because keeping count would cost every write. A large data set is
+/// measured between requests while that client waits.
 /// </summary>
 internal sealed class SlotMemory(CommandEngine engine)
 {
@@ -14,7 +14,9 @@ internal sealed class SlotMemory(CommandEngine engine)
     private SlotLoadSurvey? _survey;
     private (long[] Bytes, long AtMs)? _result;
 
-    /// <summary>The bytes used by each slot. Null means that the request must wait as <see cref="Sessions.BlockedByMove"/> and rerun when they are known.</summary>
+    /// <summary>
+    /// The bytes used by each slot. Null means that the request must wait as <see cref="Sessions.BlockedByMove"/> and rerun when they are known.
+    /// </summary>
     public long[]? Find(long nowMs, bool mayWait)
     {
         bool isSmall = Enumerable.Range(0, engine.Store.DatabaseCount).Sum(index => engine.Store[index].Count) <= KeysAtOnceMax;

@@ -5,8 +5,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Marks the writes in the replication stream that only copy or remove keys for a slot move, so that replicas publish no keyspace events for them. A replica cannot infer this from its slot map, which is not part of the stream and may be ahead of it or behind.</summary>
-/// <remarks>A mark applies to the next write or transaction. It is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier releases ignore.</remarks>
+/// <summary>
+/// Marks the writes in the replication stream that only copy or remove keys for a slot move, so that replicas publish no keyspace events for them. A replica
+/// cannot infer this from its slot map, which is not part of the stream and may be ahead of it or behind.
+/// </summary>
+/// <remarks>
+/// A mark applies to the next write or transaction. It is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier releases ignore.
+/// </remarks>
 internal sealed class SlotMoveMarks(CommandEngine engine)
 {
     private static readonly OwnedArguments Mark = new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), "slot-move"u8.ToArray());
@@ -16,7 +21,9 @@ internal sealed class SlotMoveMarks(CommandEngine engine)
     /// <summary>On a replica: whether the master's current write belongs to a move.</summary>
     public bool IsMarked => _markedBy is not null;
 
-    /// <summary>On a master: marks the next propagated write as part of a move. No mark is sent if keyspace events are off, or inside a client's transaction.</summary>
+    /// <summary>
+    /// On a master: marks the next propagated write as part of a move. No mark is sent if keyspace events are off, or inside a client's transaction.
+    /// </summary>
     public void Send()
     {
         if (engine.Settings.NotifyKeyspaceEvents != KeyspaceEvents.None && !engine.Propagation.IsInGroup)

@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Filters the replication stream during a slot move down to the writes that the target must apply. The target cannot execute a command that also names keys of other slots, so the resulting values of the moving keys are sent instead.</summary>
+/// <summary>
+/// Filters the replication stream during a slot move down to the writes that the target must apply. The target cannot execute a command that also names keys of
+/// other slots, so the resulting values of the moving keys are sent instead.
+/// </summary>
 public sealed class SlotMoveStream
 {
     private const int BufferKept = 256 * 1024;

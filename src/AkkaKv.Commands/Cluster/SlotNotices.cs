@@ -6,14 +6,20 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Notifies clients that opted in (CLIENT MAINT_NOTIFICATIONS ON) when this node's slots begin to move, which may delay requests, and where the slots end up. Clients then need not learn it from errors. go-redis, redis-py and node-redis opt in by default.</summary>
+/// <summary>
+/// Notifies clients that opted in (CLIENT MAINT_NOTIFICATIONS ON) when this node's slots begin to move, which may delay requests, and where the slots end up.
+/// Clients then need not learn it from errors. go-redis, redis-py and node-redis opt in by default.
+/// </summary>
 /// <param name="settings">Determine which form of a node's address is reported to clients.</param>
 public sealed class SlotNotices(ServerSettings settings)
 {
     /// <summary>The first sequence number of failover notices. Slot moves use lower numbers.</summary>
     private const long FailoverNumberBase = 1L << 40;
 
-    /// <summary>The minimum time between notices. Libraries refresh the whole topology on each one, so slots that move one by one, as with redis-cli, are reported in batches.</summary>
+    /// <summary>
+    /// The minimum time between notices. Libraries refresh the whole topology on each one, so slots that move one by one, as with redis-cli, are reported in
+    /// batches.
+    /// </summary>
     private const long PauseMs = 1_000;
 
     private readonly HashSet<ClientSession> _listeners = [];
@@ -50,7 +56,8 @@ public sealed class SlotNotices(ServerSettings settings)
 
         _reported ??= old;
         NotifyOfMoves(cluster, nowMs);
-        if (view.Find(cluster.ShardName) is { } own && before.Find(cluster.ShardName)?.Master.Id == cluster.Self.Id && own.Master.Id != cluster.Self.Id && map.RangesOf(own.Name) is { Count: > 0 } all)
+        if (view.Find(cluster.ShardName) is { } own && before.Find(cluster.ShardName)?.Master.Id == cluster.Self.Id && own.Master.Id != cluster.Self.Id
+            && map.RangesOf(own.Name) is { Count: > 0 } all)
         {
             // A failover does not change the map's version, and clients drop a notice with a repeated number.
             NotifyMoved(cluster, FailoverNumberBase + (own.Epoch * KeySlot.Count) + map.IndexOf(own.Name), [(own.Master, all)]);
@@ -74,7 +81,8 @@ public sealed class SlotNotices(ServerSettings settings)
         {
             IReadOnlyList<SlotRange> former = _reported!.RangesOf(cluster.ShardName);
             List<(ShardNode To, IReadOnlyList<SlotRange> Slots)> moved =
-                [.. cluster.View.Shards.Where(other => other.Name != cluster.ShardName).Select(other => (other.Master, Common(map.RangesOf(other.Name), former))).Where(pair => pair.Item2.Count > 0)];
+                [.. cluster.View.Shards.Where(other => other.Name != cluster.ShardName)
+                    .Select(other => (other.Master, Common(map.RangesOf(other.Name), former))).Where(pair => pair.Item2.Count > 0)];
             if (hasEnded && moved.Count == 0)
             {
                 // The move was aborted, so the slots stay on this node.
@@ -143,5 +151,6 @@ public sealed class SlotNotices(ServerSettings settings)
     }
 
     private static IReadOnlyList<SlotRange> Common(IReadOnlyList<SlotRange> some, IReadOnlyList<SlotRange> others) =>
-        [.. some.SelectMany(one => others.Select(other => new SlotRange(Math.Max(one.First, other.First), Math.Min(one.Last, other.Last)))).Where(common => common.First <= common.Last)];
+        [.. some.SelectMany(one => others.Select(other => new SlotRange(Math.Max(one.First, other.First), Math.Min(one.Last, other.Last))))
+            .Where(common => common.First <= common.Last)];
 }

@@ -42,7 +42,9 @@ public sealed class SlotOwnership
         return SlotChoice.AtLeast(owned, slot => (1 + _engine.ForeignKeys.CountOf(slot)) / all, fraction);
     }
 
-    /// <summary>Starts measuring each slot's load. Returns false while moved keys are still being removed, because the sentinels then overestimate the shard's memory.</summary>
+    /// <summary>
+    /// Starts measuring each slot's load. Returns false while moved keys are still being removed, because the sentinels then overestimate the shard's memory.
+    /// </summary>
     public bool TryBeginSurvey()
     {
         if (_engine.ForeignKeys.IsRemoving)
@@ -54,7 +56,9 @@ public sealed class SlotOwnership
         return true;
     }
 
-    /// <summary>Picks slots carrying about this fraction of the shard's measured load. Empty if no choice would help; null if the measurement is unfinished.</summary>
+    /// <summary>
+    /// Picks slots carrying about this fraction of the shard's measured load. Empty if no choice would help; null if the measurement is unfinished.
+    /// </summary>
     public IReadOnlyList<SlotRange>? Choose(double fraction, LoadWeights weights)
     {
         if (_engine.Cluster?.Survey is not { IsComplete: true } survey)
@@ -141,7 +145,10 @@ public sealed class SlotOwnership
         Decided(nowMs);
     }
 
-    /// <summary>Tries to give up this node's shard assignment, after which its data is set aside and imports are refused. Allowed only if the shard has no slots and none are moving to it. A node without a slot map must have no keys.</summary>
+    /// <summary>
+    /// Tries to give up this node's shard assignment, after which its data is set aside and imports are refused. Allowed only if the shard has no slots and
+    /// none are moving to it. A node without a slot map must have no keys.
+    /// </summary>
     /// <param name="isWanted">Whether a replica may leave a shard that has slots, because a user asked for it or enough other nodes have the data.</param>
     public bool TryGiveUpAssignment(bool isWanted)
     {
@@ -155,7 +162,9 @@ public sealed class SlotOwnership
     }
 
     private List<int> GetMovable() =>
-        _engine.Cluster is { View.Map: { } map } cluster ? [.. Enumerable.Range(0, KeySlot.Count).Where(slot => cluster.Owns(slot) && map.MoveOf(slot) is null)] : [];
+        _engine.Cluster is { View.Map: { } map } cluster
+            ? [.. Enumerable.Range(0, KeySlot.Count).Where(slot => cluster.Owns(slot) && map.MoveOf(slot) is null)]
+            : [];
 
     private bool HasNeededData() => _engine.Cluster is { View.Map: { } map } cluster
         ? cluster.Import is not null || map.RangesOf(cluster.ShardName).Count > 0 || map.Moves.Any(move => move.To == cluster.ShardName)
@@ -177,7 +186,8 @@ public sealed class SlotOwnership
                 return $"MISCONF This node has {unproven} stray keys in these slots, and cannot keep its files aside before it removes them: {problem}";
             }
 
-            _engine.Server.Log(3, $"Removing {unproven} stray keys of slots that this shard does not own. If they are still needed, take them from the data files that were kept aside");
+            _engine.Server.Log(3, $"Removing {unproven} stray keys of slots that this shard does not own. "
+                + $"If they are still needed, take them from the data files that were kept aside");
         }
 
         foreign.Discard(slots);

@@ -9,7 +9,9 @@ namespace AkkaKv.Commands.Execution;
 /// <param name="NowMs">Unix milliseconds.</param>
 public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinutes, long NowMs) : IAccessClockConverter
 {
-    /// <summary>A key used during a save has a clock ahead of the save's start, which looks almost a full wrap-around old. Idle times within this margin count as 0.</summary>
+    /// <summary>
+    /// A key used during a save has a clock ahead of the save's start, which looks almost a full wrap-around old. Idle times within this margin count as 0.
+    /// </summary>
     private const long LongestSaveSeconds = 24 * 3600;
 
     /// <summary>The access clock for a key without usage information.</summary>
@@ -36,7 +38,10 @@ public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinute
         return facts.IdleSeconds >= 0;
     }
 
-    /// <summary>Converts the access clock of a key from another node. That node's time may be ahead, which would look like a full wrap-around and make the key the first to be evicted.</summary>
+    /// <summary>
+    /// Converts the access clock of a key from another node. That node's time may be ahead, which would look like a full wrap-around and make the key the first
+    /// to be evicted.
+    /// </summary>
     /// <param name="accessClock">The key's access clock on the other node.</param>
     /// <param name="countsUses">Whether that node's policy is LFU.</param>
     internal uint Adopt(uint accessClock, bool countsUses)

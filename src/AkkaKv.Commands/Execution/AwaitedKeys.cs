@@ -16,8 +16,14 @@ internal sealed class AwaitedKey(int databaseIndex, byte[] key)
     public bool IsReady { get; set; }
 }
 
-/// <summary>Tracks which sessions are blocked on which keys, and queues the keys that became ready (blocked.c of Redis 7.0). With no blocked session, signalling a change costs one comparison.</summary>
-/// <remarks>A key is ready when it holds the type that a session waits for. It is served after the command or transaction that made it ready. Keys that become ready during serving join the end of the queue.</remarks>
+/// <summary>
+/// Tracks which sessions are blocked on which keys, and queues the keys that became ready (blocked.c of Redis 7.0). With no blocked session, signalling a
+/// change costs one comparison.
+/// </summary>
+/// <remarks>
+/// A key is ready when it holds the type that a session waits for. It is served after the command or transaction that made it ready. Keys that become ready
+/// during serving join the end of the queue.
+/// </remarks>
 internal sealed class AwaitedKeys
 {
     private readonly Dictionary<byte[], AwaitedKey>[] _byDatabase;

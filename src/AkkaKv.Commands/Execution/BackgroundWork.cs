@@ -4,7 +4,11 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Background work that must keep pace with commands: expiry, freeing large removed values, trimming the tracking table, long queries and index builds. It runs in slices of half a millisecond between requests. Its budget is a share of the time, not a number of keys, so it scales with the load; an idle server gives it all the time.</summary>
+/// <summary>
+/// Background work that must keep pace with commands: expiry, freeing large removed values, trimming the tracking table, long queries and index builds. It runs
+/// in slices of half a millisecond between requests. Its budget is a share of the time, not a number of keys, so it scales with the load; an idle server gives
+/// it all the time.
+/// </summary>
 internal sealed class BackgroundWork(CommandEngine engine)
 {
     private const long SliceNanoseconds = 500_000;
@@ -67,7 +71,9 @@ internal sealed class BackgroundWork(CommandEngine engine)
         }
     }
 
-    /// <summary>Continues unfinished work after queued messages have had their turn. If no request ran meanwhile, the server is idle and the time share does not apply.</summary>
+    /// <summary>
+    /// Continues unfinished work after queued messages have had their turn. If no request ran meanwhile, the server is idle and the time share does not apply.
+    /// </summary>
     public void Continue(long nowMs)
     {
         if (!_hasWorkLeft)

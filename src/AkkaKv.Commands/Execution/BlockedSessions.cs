@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>The blocked sessions and the order in which they resume. Hosts are notified only between commands, because they react by executing the session's next requests.</summary>
+/// <summary>
+/// The blocked sessions and the order in which they resume. Hosts are notified only between commands, because they react by executing the session's next
+/// requests.
+/// </summary>
 internal sealed class BlockedSessions(CommandEngine engine)
 {
     private readonly LinkedList<ClientSession> _waiting = [];
@@ -214,7 +217,9 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Whether this node (0 or 1), and how many replicas, have fsynced the writes of a WAITAOF. An AOF whose base snapshot is incomplete does not count.</summary>
+    /// <summary>
+    /// Whether this node (0 or 1), and how many replicas, have fsynced the writes of a WAITAOF. An AOF whose base snapshot is incomplete does not count.
+    /// </summary>
     public (int Local, int Replicas) CountFsyncs(BlockedForFsync wait)
     {
         AofFacts aof = engine.Server.GetAof();
@@ -230,7 +235,10 @@ internal sealed class BlockedSessions(CommandEngine engine)
         session.Reply.Integer(replicas);
     }
 
-    /// <summary>Disconnects blocked clients after a demotion, so that they look for the new master. Redis sends an error first, but that terminates workers that would survive a lost connection. A router gets the error, which shows that nothing was executed, and retries on the new master.</summary>
+    /// <summary>
+    /// Disconnects blocked clients after a demotion, so that they look for the new master. Redis sends an error first, but that terminates workers that would
+    /// survive a lost connection. A router gets the error, which shows that nothing was executed, and retries on the new master.
+    /// </summary>
     public void DisconnectAll()
     {
         for (LinkedListNode<ClientSession>? node = _waiting.First, next; node is not null; node = next)

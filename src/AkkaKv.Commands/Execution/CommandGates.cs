@@ -11,7 +11,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>The checks that every command passes before it runs, in the order of processCommand in Redis 7.0's server.c. Each check (gate) reads only the command's flags and the session and server state, and fails with one well-known error.</summary>
+/// <summary>
+/// The checks that every command passes before it runs, in the order of processCommand in Redis 7.0's server.c. Each check (gate) reads only the command's
+/// flags and the session and server state, and fails with one well-known error.
+/// </summary>
 internal sealed class CommandGates
 {
     private const int HugeRequest = 1024 * 1024;
@@ -210,14 +213,25 @@ internal sealed class CommandGates
         return default;
     }
 
-    /// <summary>Whether a command is administrative and so not allowed in the replication stream. SHUTDOWN, REPLICAOF or DEBUG there come from an impostor or a faulty master. REPLCONF is allowed because it requests confirmations, and so are the slot migration commands of Redis and Valkey, which are ignored.</summary>
-    private static bool IsAdministration(CommandRow row) => row.Has(CommandFlags.Admin) && !row.Has(CommandFlags.Write) && row.Name is not ("replconf" or "syncslots" or "setslot");
+    /// <summary>
+    /// Whether a command is administrative and so not allowed in the replication stream. SHUTDOWN, REPLICAOF or DEBUG there come from an impostor or a faulty
+    /// master. REPLCONF is allowed because it requests confirmations, and so are the slot migration commands of Redis and Valkey, which are ignored.
+    /// </summary>
+    private static bool IsAdministration(CommandRow row) =>
+        row.Has(CommandFlags.Admin) && !row.Has(CommandFlags.Write) && row.Name is not ("replconf" or "syncslots" or "setslot");
 
-    /// <summary>Whether a routed command must run on a master; only connection-level commands need not. Until the router learns of a role change, a replica would serve stale reads and publish to no subscribers.</summary>
+    /// <summary>
+    /// Whether a routed command must run on a master; only connection-level commands need not. Until the router learns of a role change, a replica would serve
+    /// stale reads and publish to no subscribers.
+    /// </summary>
     private bool IsForMaster(CommandRow row) =>
-        row == _engine.ExecRow || row.Name is "wait" or "waitaof" || ((row.AllCategories & (AclCategories.Connection | AclCategories.Transaction)) == 0 && !row.Has(CommandFlags.SubscribedContext));
+        row == _engine.ExecRow || row.Name is "wait" or "waitaof"
+            || ((row.AllCategories & (AclCategories.Connection | AclCategories.Transaction)) == 0 && !row.Has(CommandFlags.SubscribedContext));
 
-    /// <summary>The REDIRECT error for a client with CLIENT CAPA redirect; null if this server answers. During a failover commands wait instead, because it may be aborted.</summary>
+    /// <summary>
+    /// The REDIRECT error for a client with CLIENT CAPA redirect; null if this server answers. During a failover commands wait instead, because it may be
+    /// aborted.
+    /// </summary>
     private string? MasterFor(ClientSession session, CommandFlags flags)
     {
         IReplicationControl replication = _engine.Replication;
@@ -254,9 +268,13 @@ internal sealed class CommandGates
         _engine.Cluster is { HoldsAny: true } cluster && session is { Kind: SessionKind.Normal, Import: null }
         && _slots.IsHeld(cluster, session, row, request, FlagsWithTransaction(session, row, request));
 
-    /// <summary>Whether the command must be forwarded to the new master: it writes, or its client expects to read the master's data. A transaction is forwarded whole at EXEC.</summary>
+    /// <summary>
+    /// Whether the command must be forwarded to the new master: it writes, or its client expects to read the master's data. A transaction is forwarded whole at
+    /// EXEC.
+    /// </summary>
     public bool IsForSuccessor(ClientSession session, CommandRow row, in Arguments request) =>
-        session is { Kind: SessionKind.Normal, Import: null } && _engine.Replication.IsReplica && _engine.Settings.ReplicaReadOnly && (session.Transaction is null || row == _engine.ExecRow)
+        session is { Kind: SessionKind.Normal, Import: null } && _engine.Replication.IsReplica && _engine.Settings.ReplicaReadOnly
+            && (session.Transaction is null || row == _engine.ExecRow)
         && (session.IsFromFormerTerm ? row.MayRevealData : (FlagsWithTransaction(session, row, request) & CommandFlags.Write) != 0);
 
     /// <summary>Whether the command is replicated to the whole shard when sent through a router. It is then held like a write.</summary>

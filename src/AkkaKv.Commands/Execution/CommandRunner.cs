@@ -10,7 +10,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Runs commands that have passed the gates: alone, in a transaction, for a script or after blocking. Propagates each command and records its statistics.</summary>
+/// <summary>
+/// Runs commands that have passed the gates: alone, in a transaction, for a script or after blocking. Propagates each command and records its statistics.
+/// </summary>
 internal sealed class CommandRunner
 {
     private readonly CommandEngine _engine;
@@ -92,7 +94,10 @@ internal sealed class CommandRunner
         return HasBlocked ? ExecutionResult.Blocked : ExecutionResult.Continue;
     }
 
-    /// <summary>Defers pub/sub messages until the reply is complete. A message inside an array would count as an element, and a router would then mismatch later replies.</summary>
+    /// <summary>
+    /// Defers pub/sub messages until the reply is complete. A message inside an array would count as an element, and a router would then mismatch later
+    /// replies.
+    /// </summary>
     private void CallWithDeferredMessages(ClientSession session, CommandRow row, in Arguments request)
     {
         _engine.PubSub.BeginReply(session);
@@ -182,7 +187,9 @@ internal sealed class CommandRunner
         }
     }
 
-    /// <summary>Serves the sessions blocked on a changed key in arrival order, while the key has data. Each session's changes are propagated separately.</summary>
+    /// <summary>
+    /// Serves the sessions blocked on a changed key in arrival order, while the key has data. Each session's changes are propagated separately.
+    /// </summary>
     public void Serve(AwaitedKey awaited, long nowMs)
     {
         _context.NowMs = nowMs;
@@ -230,7 +237,10 @@ internal sealed class CommandRunner
         }
     }
 
-    /// <summary>Serves a blocked command. Redis 7.0 answers from the key that became ready. Redis 8.8 reruns the command, so its first existing key is used; a pop cannot block again, because one of its keys has elements. Stream reads are never rerun, because their wait holds the resolved ids.</summary>
+    /// <summary>
+    /// Serves a blocked command. Redis 7.0 answers from the key that became ready. Redis 8.8 reruns the command, so its first existing key is used; a pop
+    /// cannot block again, because one of its keys has elements. Stream reads are never rerun, because their wait holds the resolved ids.
+    /// </summary>
     /// <remarks>Rerunning includes the ACL check, because permissions may have changed during the wait.</remarks>
     private bool ServeFrom(BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {

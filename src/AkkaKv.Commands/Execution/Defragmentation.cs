@@ -3,7 +3,10 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Compacts key memory when removals have fragmented it (<c>activedefrag</c>). Runs in slices of half a millisecond between commands. The number of slices grows with the waste, and is zero while the waste is small.</summary>
+/// <summary>
+/// Compacts key memory when removals have fragmented it (<c>activedefrag</c>). Runs in slices of half a millisecond between commands. The number of slices
+/// grows with the waste, and is zero while the waste is small.
+/// </summary>
 /// <remarks>If a random tenth of 200,000 small keys remains, the pages in use are 8.6 times the data without defragmentation, and 1.3 times with it.</remarks>
 internal sealed class Defragmentation(CommandEngine engine)
 {

@@ -3,8 +3,14 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Disconnects the clients of a demoted master, because most libraries look for the new master only when their connection closes. Redis Sentinel sends CLIENT KILL for this; here it happens on every demotion.</summary>
-/// <remarks>Cluster clients are redirected by MOVED, and would lose a request with their connection. They are disconnected only after a grace period, which clients that found the shard through the sentinels need.</remarks>
+/// <summary>
+/// Disconnects the clients of a demoted master, because most libraries look for the new master only when their connection closes. Redis Sentinel sends CLIENT
+/// KILL for this; here it happens on every demotion.
+/// </summary>
+/// <remarks>
+/// Cluster clients are redirected by MOVED, and would lose a request with their connection. They are disconnected only after a grace period, which clients that
+/// found the shard through the sentinels need.
+/// </remarks>
 internal sealed class DemotedMasterClients(CommandEngine engine)
 {
     /// <summary>How long after a demotion clients may still be directed to this server, in milliseconds.</summary>
@@ -74,11 +80,16 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
         }
     }
 
-    /// <summary>Whether a client needs no CLIENT KILL to learn the role: it connected after the promotion, is already being disconnected, or is redirected by MOVED.</summary>
+    /// <summary>
+    /// Whether a client needs no CLIENT KILL to learn the role: it connected after the promotion, is already being disconnected, or is redirected by MOVED.
+    /// </summary>
     public bool KnowsRole(ClientSession session) => session.IsFromFormerTerm || (engine.Cluster is not null && session.Kind == SessionKind.Normal)
         || session.Blocked is BlockedBySuccessor || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);
 
-    /// <summary>The time since which a client must have been silent to count as idle. It must be idle at two checks: after a process stall every client seems idle, while its request waits in the socket.</summary>
+    /// <summary>
+    /// The time since which a client must have been silent to count as idle. It must be idle at two checks: after a process stall every client seems idle,
+    /// while its request waits in the socket.
+    /// </summary>
     private long TakeIdleLimit(long nowMs)
     {
         if (nowMs - _lookedAtMs < IdleMs / 2)
@@ -102,11 +113,15 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
         }
     }
 
-    /// <summary>Keeps a client connected until it is idle, if possible, because closing at once could lose a request in flight. Requests held during the handover are rerun, and so are forwarded to the new master.</summary>
+    /// <summary>
+    /// Keeps a client connected until it is idle, if possible, because closing at once could lose a request in flight. Requests held during the handover are
+    /// rerun, and so are forwarded to the new master.
+    /// </summary>
     private bool TryKeep(ClientSession session)
     {
         if (engine.Cluster is null
-            && (!engine.SuccessorForwarder.CanForward(session) || session.Blocked is not (null or BlockedByPause) || (session.Blocked is not null && session.LastCommand!.Has(CommandFlags.Blocking))))
+            && (!engine.SuccessorForwarder.CanForward(session) || session.Blocked is not (null or BlockedByPause)
+                || (session.Blocked is not null && session.LastCommand!.Has(CommandFlags.Blocking))))
         {
             return false;
         }

@@ -126,7 +126,9 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
         session.LastCommand = row;
         if (row is null)
         {
-            return session.Commands.Find(request[0]) is { IsServed: true } ? _rejections.UnknownSubcommand(session, request) : _rejections.Unknown(session, request);
+            return session.Commands.Find(request[0]) is { IsServed: true }
+                ? _rejections.UnknownSubcommand(session, request)
+                : _rejections.Unknown(session, request);
         }
 
         if (!row.AcceptsCount(request.Count))

@@ -47,7 +47,8 @@ public static class ErrorText
 
     /// <summary>DEBUG, where enable-debug-command does not allow it.</summary>
     public static ReadOnlySpan<byte> DebugNotAllowed =>
-        "ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\", you can run it from a local connection, otherwise you need to set this option in the configuration file, and then restart the server."u8;
+        "ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\", you can run it from a local connection, "u8
+            + "otherwise you need to set this option in the configuration file, and then restart the server."u8;
 
     /// <summary>Fewer replicas are connected and current than min-replicas-to-write requires.</summary>
     public static ReadOnlySpan<byte> NoReplicas => "NOREPLICAS Not enough good replicas to write."u8;
@@ -60,7 +61,9 @@ public static class ErrorText
 
     /// <summary>Writes are refused because saving the RDB file fails.</summary>
     public static ReadOnlySpan<byte> SavingFails =>
-        "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error."u8;
+        "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are "u8
+            + "disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). "u8
+            + "Please check the Redis logs for details about the RDB error."u8;
 
     /// <summary>A data set is being loaded.</summary>
     public static ReadOnlySpan<byte> Loading => "LOADING Redis is loading the dataset in memory"u8;

@@ -4,7 +4,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Removes expired keys on a master: on access, and incrementally in the background. Each removal is propagated as DEL, so replicas follow the master's clock, not their own.</summary>
+/// <summary>
+/// Removes expired keys on a master: on access, and incrementally in the background. Each removal is propagated as DEL, so replicas follow the master's clock,
+/// not their own.
+/// </summary>
 public sealed class ExpiryPolicy
 {
     /// <summary>How many expired keys are removed between clock reads: some tens of microseconds of work.</summary>
@@ -32,8 +35,8 @@ public sealed class ExpiryPolicy
     internal ReplicaExpiry OfReplica { get; }
 
     /// <summary>
-    /// Whether this shard decides when a key has expired. It does not in a slot that it does not own, nor in one that it is handing over: the target has the key, and would announce its expiry
-    /// a second time. In <c>import-mode</c> the server that is being copied decides.
+    /// Whether this shard decides when a key has expired. It does not in a slot that it does not own, nor in one that it is handing over: the target has the
+    /// key, and would announce its expiry a second time. In <c>import-mode</c> the server that is being copied decides.
     /// </summary>
     internal bool Decides(ReadOnlySpan<byte> key)
     {
@@ -72,7 +75,10 @@ public sealed class ExpiryPolicy
         }
     }
 
-    /// <summary>Removes a few expired keys, or expired fields of one hash, in the background. Each removal is propagated as a separate command. Returns false if there was none, or if another server decides expiry.</summary>
+    /// <summary>
+    /// Removes a few expired keys, or expired fields of one hash, in the background. Each removal is propagated as a separate command. Returns false if there
+    /// was none, or if another server decides expiry.
+    /// </summary>
     internal bool RemoveSome(long nowMs)
     {
         if (!_engine.Settings.ActiveExpire || _engine.Settings.ImportMode)

@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Values.Hashes;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Removes expired hash fields on a master: some when the hash is accessed, the rest incrementally in the background. Removals are propagated as HDEL. Expired fields not yet removed are hidden from clients.</summary>
+/// <summary>
+/// Removes expired hash fields on a master: some when the hash is accessed, the rest incrementally in the background. Removals are propagated as HDEL. Expired
+/// fields not yet removed are hidden from clients.
+/// </summary>
 internal sealed class FieldExpiry(CommandEngine engine)
 {
     /// <summary>The maximum number of fields removed per step, which keeps a step well under a millisecond.</summary>
@@ -15,7 +18,9 @@ internal sealed class FieldExpiry(CommandEngine engine)
 
     private bool WantsNames => engine.PubSub.WantsFieldEvents(engine.Settings.NotifyKeyspaceEvents);
 
-    /// <summary>Removes some fields of a hash that have expired, the earliest ones first. Returns the hash's entry, which is missing if that was the last field.</summary>
+    /// <summary>
+    /// Removes some fields of a hash that have expired, the earliest ones first. Returns the hash's entry, which is missing if that was the last field.
+    /// </summary>
     public Entry RemoveSome(Database database, ReadOnlySpan<byte> key, long nowMs)
     {
         ReadOnlySpan<byte> name = _key.Hold(key);

@@ -6,7 +6,9 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>Records the sender and time of a FLUSHALL or FLUSHDB in the log and, for backups, in the replication stream.</summary>
-/// <remarks>The mark is a capability (<c>REPLCONF capa "flush TIME CLIENT"</c>), which Redis and earlier releases ignore. The append-only file does not get it.</remarks>
+/// <remarks>
+/// The mark is a capability (<c>REPLCONF capa "flush TIME CLIENT"</c>), which Redis and earlier releases ignore. The append-only file does not get it.
+/// </remarks>
 internal static class FlushNotice
 {
     private const int NameLengthMax = 100;
@@ -18,7 +20,8 @@ internal static class FlushNotice
         ClientSession by = (context.IsInScript ? engine.Scripts.Running.Caller : null) ?? context.Session;
         string client = context.IsFromMaster ? "the master" : Describe(by) + (context.IsInScript ? " in a script" : "");
         DateTimeOffset time = DateTimeOffset.FromUnixTimeMilliseconds(context.NowMs);
-        engine.Server.Log(2, string.Create(CultureInfo.InvariantCulture, $"{command} at {time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} removes {keys} keys; sent by {client}"));
+        engine.Server.Log(
+            2, string.Create(CultureInfo.InvariantCulture, $"{command} at {time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} removes {keys} keys; sent by {client}"));
         if (keys > 0)
         {
             engine.Server.KeepSnapshotBeforeFlush();
@@ -31,7 +34,8 @@ internal static class FlushNotice
         }
     }
 
-    private static string Describe(ClientSession client) => $"addr={client.ShownAddress} user={Shorten(client.User)}" + (client.Name.Length > 0 ? $" name={Shorten(client.Name)}" : "");
+    private static string Describe(ClientSession client) =>
+        $"addr={client.ShownAddress} user={Shorten(client.User)}" + (client.Name.Length > 0 ? $" name={Shorten(client.Name)}" : "");
 
     private static string Shorten(string name) => string.Concat(name.Take(NameLengthMax).Select(character => char.IsControl(character) ? '?' : character));
 }

@@ -43,7 +43,10 @@ internal static class HandlerGuard
         }
     }
 
-    /// <summary>Whether a command that ran out of memory may already have changed data. With its minimum number of arguments it adds one element, atomically; with more it may have stored some of them. On a replica, any failed command from the master counts.</summary>
+    /// <summary>
+    /// Whether a command that ran out of memory may already have changed data. With its minimum number of arguments it adds one element, atomically; with more
+    /// it may have stored some of them. On a replica, any failed command from the master counts.
+    /// </summary>
     private static bool MayHaveChanged(CommandEngine engine, CommandContext context, CommandRow row, long usedBefore) =>
         row.Has(CommandFlags.Write)
         && (context.Changes > 0

@@ -8,7 +8,9 @@ public sealed class Housekeeping(CommandEngine engine)
 {
     private bool _turnRequested;
 
-    /// <summary>Periodic work, about ten times a second: removes expired keys, times out pauses and blocked commands, closes idle clients and samples rates.</summary>
+    /// <summary>
+    /// Periodic work, about ten times a second: removes expired keys, times out pauses and blocked commands, closes idle clients and samples rates.
+    /// </summary>
     public void Cron(long nowMs)
     {
         if (!engine.Settings.PausesCron)
@@ -24,7 +26,9 @@ public sealed class Housekeeping(CommandEngine engine)
         engine.Waiting.ResumeReady(nowMs);
     }
 
-    /// <summary>Adjusts timeouts after the wall clock jumped forwards or backwards, so that their remaining durations are unchanged. Keys expire by the new time.</summary>
+    /// <summary>
+    /// Adjusts timeouts after the wall clock jumped forwards or backwards, so that their remaining durations are unchanged. Keys expire by the new time.
+    /// </summary>
     public void ClockWasSet(long byMs)
     {
         engine.Waiting.ClockWasSet(byMs);
@@ -36,7 +40,9 @@ public sealed class Housekeeping(CommandEngine engine)
         }
     }
 
-    /// <summary>Continues background work that was cut short to keep latency low. The engine requests this call through <see cref="IServerControl.RequestTurn"/>.</summary>
+    /// <summary>
+    /// Continues background work that was cut short to keep latency low. The engine requests this call through <see cref="IServerControl.RequestTurn"/>.
+    /// </summary>
     public void ContinueWork(long nowMs)
     {
         _turnRequested = false;

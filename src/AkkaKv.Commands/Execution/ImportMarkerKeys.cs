@@ -13,7 +13,10 @@ public static class ImportMarkerKeys
     /// <summary>Whether a key is the mark of a restore.</summary>
     public static bool IsOfRestore(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:restore-incomplete:{"u8);
 
-    /// <summary>Whether a backup tool's command bypasses maxmemory. A full target must still be cleared or promoted, so only commands that add other data are refused, when they are queued.</summary>
+    /// <summary>
+    /// Whether a backup tool's command bypasses maxmemory. A full target must still be cleared or promoted, so only commands that add other data are refused,
+    /// when they are queued.
+    /// </summary>
     internal static bool PassesMemoryLimit(ClientSession session, CommandRow row, in Arguments request) =>
         session.IsBackupTool && (!row.Has(CommandFlags.DenyOom | CommandFlags.RunsScript) || (row.FullName == "set" && IsKey(request[1])));
 }

@@ -4,7 +4,9 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Reports changed keys to everything that depends on them: WATCH, blocked clients, client-side caches, search indexes, MIGRATE and slot imports.</summary>
+/// <summary>
+/// Reports changed keys to everything that depends on them: WATCH, blocked clients, client-side caches, search indexes, MIGRATE and slot imports.
+/// </summary>
 public sealed class KeyChanges(CommandEngine engine)
 {
     /// <summary>Whether <see cref="AnnounceOverwrite"/> may publish something, so that a command must know what it replaces.</summary>
@@ -84,7 +86,8 @@ public sealed class KeyChanges(CommandEngine engine)
         }
     }
 
-    private void AnnounceNewKey(Database database, ReadOnlySpan<byte> key) => engine.PubSub.PublishKeyspaceEvent(engine.Settings.NotifyKeyspaceEvents, "new"u8, key, database.Index);
+    private void AnnounceNewKey(Database database, ReadOnlySpan<byte> key) =>
+        engine.PubSub.PublishKeyspaceEvent(engine.Settings.NotifyKeyspaceEvents, "new"u8, key, database.Index);
 
     /// <summary>Reports that the whole data set is about to be replaced by a full resynchronisation. Called outside of any command.</summary>
     public void DataReplaced(long nowMs)

@@ -10,7 +10,11 @@ public static class KeyWaitExtensions
     // Timeouts with more digits than this skip the integer fast path, because they may overflow.
     private const int PlainDigitsMax = 12;
 
-    /// <summary>Blocks the session until one of the keys starting at argument <paramref name="firstKey"/> has data for <paramref name="wait"/>; the handler then writes no reply. Returns false where blocking is not allowed (in a transaction or script, or on the link from a master); the handler then sends its empty reply.</summary>
+    /// <summary>
+    /// Blocks the session until one of the keys starting at argument <paramref name="firstKey"/> has data for <paramref name="wait"/>; the handler then writes
+    /// no reply. Returns false where blocking is not allowed (in a transaction or script, or on the link from a master); the handler then sends its empty
+    /// reply.
+    /// </summary>
     /// <param name="context">The command that found nothing.</param>
     /// <param name="wait">How the command resumes.</param>
     /// <param name="firstKey">The argument that is the first key.</param>

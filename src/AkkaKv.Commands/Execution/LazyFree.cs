@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Frees large values and whole databases, at once or in the host's background, and counts pending work. The host may free on any thread, so these counters are the engine's only state shared between threads.</summary>
+/// <summary>
+/// Frees large values and whole databases, at once or in the host's background, and counts pending work. The host may free on any thread, so these counters are
+/// the engine's only state shared between threads.
+/// </summary>
 internal sealed class LazyFree(IServerControl server, Store store)
 {
     private long _unlinkedValues;
@@ -76,7 +79,10 @@ internal sealed class LazyFree(IServerControl server, Store store)
         _reclaimedAtReset = CountReclaimed();
     }
 
-    /// <summary>Estimates how many large unlinked values have been freed. The store frees them incrementally, along with those of DEL, and reports only the number pending. So the estimate is unlinked minus pending, and it never decreases.</summary>
+    /// <summary>
+    /// Estimates how many large unlinked values have been freed. The store frees them incrementally, along with those of DEL, and reports only the number
+    /// pending. So the estimate is unlinked minus pending, and it never decreases.
+    /// </summary>
     private long CountReclaimed()
     {
         long waiting = _unlinkedValues == _reclaimedValues ? 0 : Math.Min(_unlinkedValues - _reclaimedValues, store.ReclaimCount);

@@ -1,6 +1,9 @@
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>The 24-bit access clock under an LFU policy, as in Redis: the minute of the last decay (16 bits, wrapping after 45 days) and a counter (8 bits). The counter grows with the logarithm of the uses, and drops by one every <c>lfu-decay-time</c> minutes.</summary>
+/// <summary>
+/// The 24-bit access clock under an LFU policy, as in Redis: the minute of the last decay (16 bits, wrapping after 45 days) and a counter (8 bits). The counter
+/// grows with the logarithm of the uses, and drops by one every <c>lfu-decay-time</c> minutes.
+/// </summary>
 public static class LfuCounter
 {
     /// <summary>A new key's counter, high enough that the key is not evicted before it can be used.</summary>
@@ -33,7 +36,10 @@ public static class LfuCounter
         return (byte)(counter > lowered ? counter - lowered : 0);
     }
 
-    /// <summary>The access clock after one more use. The counter grows by one with a probability of one in (counter - <see cref="Initial"/>) * <paramref name="logFactor"/> + 1 (Morris's approximate counting).</summary>
+    /// <summary>
+    /// The access clock after one more use. The counter grows by one with a probability of one in (counter - <see cref="Initial"/>) *
+    /// <paramref name="logFactor"/> + 1 (Morris's approximate counting).
+    /// </summary>
     /// <param name="clock">The entry's access clock.</param>
     /// <param name="nowMs">Unix milliseconds.</param>
     /// <param name="decayMinutes"><c>lfu-decay-time</c>.</param>

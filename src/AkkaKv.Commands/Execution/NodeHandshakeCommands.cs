@@ -5,7 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>The handshake commands of other nodes: PING, AUTH, REPLCONF and PSYNC from replicas, CLIENT ROUTED from routers. Those nodes do not know this node's <c>rename-command</c>, so these commands always keep their original names too, and no other command may take those names.</summary>
+/// <summary>
+/// The handshake commands of other nodes: PING, AUTH, REPLCONF and PSYNC from replicas, CLIENT ROUTED from routers. Those nodes do not know this node's
+/// <c>rename-command</c>, so these commands always keep their original names too, and no other command may take those names.
+/// </summary>
 public static class NodeHandshakeCommands
 {
     private static readonly string[] Names = ["ping", "auth", "replconf", "psync", "client"];
@@ -22,7 +25,8 @@ public static class NodeHandshakeCommands
         }
 
         ReadOnlySpan<byte> name = request[0];
-        bool isOne = Is(name, "ping"u8) || Is(name, "auth"u8) || Is(name, "replconf"u8) || Is(name, "psync"u8) || (request.Count > 1 && Is(name, "client"u8) && Is(request[1], "routed"u8));
+        bool isOne = Is(name, "ping"u8) || Is(name, "auth"u8) || Is(name, "replconf"u8) || Is(name, "psync"u8)
+            || (request.Count > 1 && Is(name, "client"u8) && Is(request[1], "routed"u8));
         return isOne ? CommandTable.Default.Find(name) : null;
     }
 

@@ -1,6 +1,9 @@
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Which commands are paused, and until when. A pause comes from CLIENT PAUSE, from a failover that must not lose writes, or from a master's wait for its lease. Each ends independently.</summary>
+/// <summary>
+/// Which commands are paused, and until when. A pause comes from CLIENT PAUSE, from a failover that must not lose writes, or from a master's wait for its
+/// lease. Each ends independently.
+/// </summary>
 public sealed class PauseState
 {
     private long _untilMs;

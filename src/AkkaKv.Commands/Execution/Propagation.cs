@@ -102,13 +102,18 @@ public sealed class Propagation
         return hasBegun;
     }
 
-    /// <summary>Propagates the running command's effects without MULTI/EXEC. For example, the expired keys that SCAN removes need not vanish atomically. Has no effect inside a transaction or script.</summary>
+    /// <summary>
+    /// Propagates the running command's effects without MULTI/EXEC. For example, the expired keys that SCAN removes need not vanish atomically. Has no effect
+    /// inside a transaction or script.
+    /// </summary>
     internal void SendSeparately() => _areUnrelated = !_grouping;
 
     /// <summary>Does not propagate the running command itself, only commands added with <see cref="Add(int, int)"/>.</summary>
     internal void Suppress() => _mode = Mode.Never;
 
-    /// <summary>If the running command is propagated, argument <paramref name="index"/> is <paramref name="value"/> in decimal. The "(" of an exclusive bound stays.</summary>
+    /// <summary>
+    /// If the running command is propagated, argument <paramref name="index"/> is <paramref name="value"/> in decimal. The "(" of an exclusive bound stays.
+    /// </summary>
     internal void Respell(int index, double value)
     {
         if (_mode == Mode.IfChanged)
@@ -126,7 +131,10 @@ public sealed class Propagation
     /// <summary>The running command is sent to replicas although it changes no data, so that no file needs it (PUBLISH).</summary>
     internal void ForceToReplicas() => _mode = Mode.ToReplicas;
 
-    /// <summary>Starts a group (EXEC, a script) that is propagated atomically at <see cref="EndGroup"/>. Returns false inside another group, whose end then covers this one.</summary>
+    /// <summary>
+    /// Starts a group (EXEC, a script) that is propagated atomically at <see cref="EndGroup"/>. Returns false inside another group, whose end then covers this
+    /// one.
+    /// </summary>
     internal bool BeginGroup()
     {
         bool begins = !_grouping;
@@ -143,7 +151,10 @@ public sealed class Propagation
     /// <summary>Begins a command of <paramref name="argumentCount"/> arguments; they follow by <see cref="AddArgument(ReadOnlySpan{byte})"/>.</summary>
     internal void Add(int database, int argumentCount) => Add(database, argumentCount, IsEnabled);
 
-    /// <summary>As <see cref="Add(int, int)"/>, for removals by expiry or eviction. They are propagated even if a script has turned propagation off; otherwise replicas would keep the key forever.</summary>
+    /// <summary>
+    /// As <see cref="Add(int, int)"/>, for removals by expiry or eviction. They are propagated even if a script has turned propagation off; otherwise replicas
+    /// would keep the key forever.
+    /// </summary>
     internal void AddRemoval(int database, int argumentCount) => Add(database, argumentCount, HasAudience);
 
     private void Add(int database, int argumentCount, bool isWanted)

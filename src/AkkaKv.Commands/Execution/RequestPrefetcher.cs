@@ -5,7 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Prefetches the memory that upcoming requests will touch: their keys or, if they all use one large value, its elements. It changes nothing, so a wrong guess only costs a little time.</summary>
+/// <summary>
+/// Prefetches the memory that upcoming requests will touch: their keys or, if they all use one large value, its elements. It changes nothing, so a wrong guess
+/// only costs a little time.
+/// </summary>
 internal sealed class RequestPrefetcher(CommandEngine engine)
 {
     private readonly KeyPrefetch _keys = new();
@@ -70,7 +73,10 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
         return requests.Length;
     }
 
-    /// <summary>Prefetches the keys of one request: argument <paramref name="first"/> and every <paramref name="step"/> arguments after it. Returns the argument before which to prefetch again.</summary>
+    /// <summary>
+    /// Prefetches the keys of one request: argument <paramref name="first"/> and every <paramref name="step"/> arguments after it. Returns the argument before
+    /// which to prefetch again.
+    /// </summary>
     public int AtKeys(Database database, in Arguments request, int first, int step)
     {
         if (request.Count - first <= step || !KeyPrefetch.IsWorthwhile(database))

@@ -6,7 +6,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Redis's error replies for rejected requests. Each rejection counts as an error and marks an open transaction as failed, so that EXEC discards it.</summary>
+/// <summary>
+/// Redis's error replies for rejected requests. Each rejection counts as an error and marks an open transaction as failed, so that EXEC discards it.
+/// </summary>
 internal sealed class RequestRejections(CommandEngine engine)
 {
     /// <summary>There is no such command, or it is not served.</summary>

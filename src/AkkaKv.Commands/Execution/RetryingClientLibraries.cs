@@ -1,6 +1,9 @@
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Client libraries that resend a request when the connection closes before the reply. Some also close their connections as soon as a sentinel announces a new master, so a request in progress is executed twice.</summary>
+/// <summary>
+/// Client libraries that resend a request when the connection closes before the reply. Some also close their connections as soon as a sentinel announces a new
+/// master, so a request in progress is executed twice.
+/// </summary>
 internal static class RetryingClientLibraries
 {
     private static readonly string[] _names = ["node-redis", "ioredis", "go-redis", "lettuce", "redisson"];
@@ -10,7 +13,8 @@ internal static class RetryingClientLibraries
     {
         foreach (string name in _names)
         {
-            if (libraryName.StartsWith(name, StringComparison.OrdinalIgnoreCase) && (libraryName.Length == name.Length || libraryName[name.Length] is '(' or ','))
+            if (libraryName.StartsWith(name, StringComparison.OrdinalIgnoreCase)
+                && (libraryName.Length == name.Length || libraryName[name.Length] is '(' or ','))
             {
                 return true;
             }

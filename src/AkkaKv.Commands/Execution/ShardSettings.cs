@@ -7,11 +7,15 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Users and parameters set through a router. They apply to the whole shard, because the operator cannot know which node answers. The master replicates each change, and resends all of them to replicas that attach later; its successor does the same. Changes made directly on a node stay local, as in Redis.</summary>
+/// <summary>
+/// Users and parameters set through a router. They apply to the whole shard, because the operator cannot know which node answers. The master replicates each
+/// change, and resends all of them to replicas that attach later; its successor does the same. Changes made directly on a node stay local, as in Redis.
+/// </summary>
 internal sealed class ShardSettings(CommandEngine engine)
 {
     private readonly CommandRow[] _rows =
-        [.. ((string[])["config|set", "config|rewrite", "acl|setuser", "acl|deluser", "acl|save"]).Select(name => engine.Table.FindServed(Encoding.ASCII.GetBytes(name))!)];
+        [.. ((string[])["config|set", "config|rewrite", "acl|setuser", "acl|deluser", "acl|save"])
+            .Select(name => engine.Table.FindServed(Encoding.ASCII.GetBytes(name))!)];
 
     private readonly Dictionary<string, string> _parameters = new(StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _users = new(StringComparer.Ordinal);
@@ -68,7 +72,10 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>Turns import-mode off before a shard gets its first slots. Restores and copies do not wait for a shard without slots, so it may have missed the end of import-mode, and a restarted source would not send it. A source that is in import-mode turns it on again.</summary>
+    /// <summary>
+    /// Turns import-mode off before a shard gets its first slots. Restores and copies do not wait for a shard without slots, so it may have missed the end of
+    /// import-mode, and a restarted source would not send it. A source that is in import-mode turns it on again.
+    /// </summary>
     public void ResetImportMode(ClientSession source)
     {
         if (engine.Settings.ImportMode && Sets(Setting.ImportMode))
@@ -135,7 +142,8 @@ internal sealed class ShardSettings(CommandEngine engine)
     {
         foreach ((string name, string value) in _parameters.Where(parameter => !forOtherShard || parameter.Key != "quorum-nodes"))
         {
-            foreach (byte[][] request in Passwords.Label(ConfiguredPasswords.SubjectOf(ConfigTable.Find(name)), Encode(["CONFIG", "SET", name, value], Encoding.UTF8.GetBytes)))
+            foreach (byte[][] request in Passwords.Label(
+                ConfiguredPasswords.SubjectOf(ConfigTable.Find(name)), Encode(["CONFIG", "SET", name, value], Encoding.UTF8.GetBytes)))
             {
                 yield return request;
             }
@@ -170,8 +178,12 @@ internal sealed class ShardSettings(CommandEngine engine)
 
     private static bool IsForShard(ClientSession by) => MeansShard(by) || by.Kind == SessionKind.Master;
 
-    /// <summary>Encodes a user as ACL SETUSER, with passwords as hashes. Rules are sent as given, because computed rules could name commands that an older release does not know.</summary>
-    private static byte[][] Encode(AclUser user) => Encode(["ACL", "SETUSER", user.Name, "reset", .. AclFile.Words(UserRules.Describe(user, AclRuleFormat.Given))], AclText.Bytes);
+    /// <summary>
+    /// Encodes a user as ACL SETUSER, with passwords as hashes. Rules are sent as given, because computed rules could name commands that an older release does
+    /// not know.
+    /// </summary>
+    private static byte[][] Encode(AclUser user) =>
+        Encode(["ACL", "SETUSER", user.Name, "reset", .. AclFile.Words(UserRules.Describe(user, AclRuleFormat.Given))], AclText.Bytes);
 
     private static byte[][] Encode(string[] words, Func<string, byte[]> encode) => [.. words.Select(encode)];
 

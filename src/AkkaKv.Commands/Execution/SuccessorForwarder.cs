@@ -5,7 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Forwards requests that reach a former master after a planned handover. The new master executes them, and each client gets its reply before it is disconnected. Libraries then find the new master themselves, but they do not retry a failed request, which makes job queues lose jobs.</summary>
+/// <summary>
+/// Forwards requests that reach a former master after a planned handover. The new master executes them, and each client gets its reply before it is
+/// disconnected. Libraries then find the new master themselves, but they do not retry a failed request, which makes job queues lose jobs.
+/// </summary>
 internal sealed class SuccessorForwarder(CommandEngine engine)
 {
     private long _untilMs;
@@ -22,12 +25,21 @@ internal sealed class SuccessorForwarder(CommandEngine engine)
     /// <summary>Stops forwarding when the period ends or this node becomes a master again.</summary>
     public void Cron(long nowMs) => IsForwarding &= nowMs < _untilMs && engine.Replication.IsReplica;
 
-    /// <summary>Whether a client's command can be forwarded. A blocking command cannot, because its result might arrive after the client has left. Nor can EVALSHA, because the new master may lack the script.</summary>
-    public bool CanForward(ClientSession session, CommandRow row) => !row.Has(CommandFlags.Blocking) && row.Name is not ("evalsha" or "evalsha_ro") && CanForward(session);
+    /// <summary>
+    /// Whether a client's command can be forwarded. A blocking command cannot, because its result might arrive after the client has left. Nor can EVALSHA,
+    /// because the new master may lack the script.
+    /// </summary>
+    public bool CanForward(ClientSession session, CommandRow row) =>
+        !row.Has(CommandFlags.Blocking) && row.Name is not ("evalsha" or "evalsha_ro") && CanForward(session);
 
-    /// <summary>Whether a client's requests can be forwarded. Its connection must have no state that the new master would need. It must have all permissions, because the request runs there as this node's user and a script's calls are checked only there. Libraries that retry by themselves are excluded.</summary>
-    public bool CanForward(ClientSession session) => IsForwarding && (session.Account is null or { HasAllPermissions: true }) && !RetryingClientLibraries.Has(session.LibraryName)
-        && session is { Kind: SessionKind.Normal, FindsMasterItself: false, Import: null, IsSubscribed: false, IsMonitor: false, Tracking: null, ReplyMode: ReplyMode.On, Watched.Count: 0 };
+    /// <summary>
+    /// Whether a client's requests can be forwarded. Its connection must have no state that the new master would need. It must have all permissions, because
+    /// the request runs there as this node's user and a script's calls are checked only there. Libraries that retry by themselves are excluded.
+    /// </summary>
+    public bool CanForward(ClientSession session) =>
+        IsForwarding && (session.Account is null or { HasAllPermissions: true }) && !RetryingClientLibraries.Has(session.LibraryName)
+        && session is { Kind: SessionKind.Normal, FindsMasterItself: false, Import: null, IsSubscribed: false, IsMonitor: false, Tracking: null,
+            ReplyMode: ReplyMode.On, Watched.Count: 0 };
 
     /// <summary>Disconnects a client whose request cannot be forwarded, which makes it look for the new master.</summary>
     public ExecutionResult Disconnect(ClientSession session)

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>A request forwarded to the new master for a client that still treats this server as the master. The reply comes back through <see cref="Host.HostEvents.EndLateRequest"/>.</summary>
+/// <summary>
+/// A request forwarded to the new master for a client that still treats this server as the master. The reply comes back through
+/// <see cref="Host.HostEvents.EndLateRequest"/>.
+/// </summary>
 public sealed class SuccessorRequest
 {
     private readonly CancellationTokenSource _unwanted = new();

@@ -7,7 +7,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers;
 
-/// <summary>The state of one HSCAN, SSCAN or ZSCAN: key cursor [MATCH pattern] [COUNT n] [NOVALUES | NOSCORES]. It buffers the elements, because the reply starts with the cursor and their count. It is a class because the scan's state must not hold spans.</summary>
+/// <summary>
+/// The state of one HSCAN, SSCAN or ZSCAN: key cursor [MATCH pattern] [COUNT n] [NOVALUES | NOSCORES]. It buffers the elements, because the reply starts with
+/// the cursor and their count. It is a class because the scan's state must not hold spans.
+/// </summary>
 internal sealed class ElementScan
 {
     private const long DefaultCount = 10;
@@ -34,7 +37,9 @@ internal sealed class ElementScan
     /// <summary>NOVALUES of HSCAN, NOSCORES of ZSCAN.</summary>
     public bool OmitsValues { get; private set; }
 
-    /// <summary>Checks cursor, key, type and options, in Redis's order. Returns null if the reply is already written, because of an error or a missing key.</summary>
+    /// <summary>
+    /// Checks cursor, key, type and options, in Redis's order. Returns null if the reply is already written, because of an error or a missing key.
+    /// </summary>
     public static ElementScan? TryBegin(CommandContext context, DataType type, out ulong cursor, out Entry entry)
     {
         entry = default;
@@ -109,7 +114,8 @@ internal sealed class ElementScan
                 i++;
                 _patternArgument = GlobPattern.IsMatchAll(_context.Args[i]) ? 0 : i;
             }
-            else if ((type == DataType.Hash && Ascii.EqualsIgnoreCase(word, "NOVALUES"u8)) || (type == DataType.ZSet && Ascii.EqualsIgnoreCase(word, "NOSCORES"u8)))
+            else if ((type == DataType.Hash && Ascii.EqualsIgnoreCase(word, "NOVALUES"u8))
+                || (type == DataType.ZSet && Ascii.EqualsIgnoreCase(word, "NOSCORES"u8)))
             {
                 OmitsValues = true;
             }

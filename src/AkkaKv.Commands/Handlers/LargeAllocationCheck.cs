@@ -10,8 +10,8 @@ internal static class LargeAllocationCheck
     private const long ToleratedExcessBytes = 64 * 1024;
 
     /// <summary>
-    /// Whether a value of <paramref name="bytes"/> may take <paramref name="addedBytes"/> more. Where keys are evicted they make room afterwards, so only the value itself must fit.
-    /// The same holds inside a transaction or a script, which was admitted as a whole and should not be cut short.
+    /// Whether a value of <paramref name="bytes"/> may take <paramref name="addedBytes"/> more. Where keys are evicted they make room afterwards, so only the
+    /// value itself must fit. The same holds inside a transaction or a script, which was admitted as a whole and should not be cut short.
     /// </summary>
     public static bool Fits(CommandContext context, long bytes, long addedBytes)
     {

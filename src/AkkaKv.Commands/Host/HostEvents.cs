@@ -64,14 +64,19 @@ public sealed class HostEvents(CommandEngine engine)
     /// <summary>Whether clients wait for replies to requests forwarded to the new master.</summary>
     public bool AwaitsSuccessor => engine.SuccessorForwarder.Waiting > 0;
 
-    /// <summary>Completes a forwarded request with the new master's <paramref name="reply"/>. Without a reply, the request may still have been executed if it <paramref name="wasSent"/>.</summary>
+    /// <summary>
+    /// Completes a forwarded request with the new master's <paramref name="reply"/>. Without a reply, the request may still have been executed if it
+    /// <paramref name="wasSent"/>.
+    /// </summary>
     public void EndLateRequest(SuccessorRequest late, ReadOnlySpan<byte> reply, bool wasSent, long nowMs)
     {
         engine.SuccessorForwarder.End(late, reply, wasSent);
         engine.Waiting.ResumeReady(nowMs);
     }
 
-    /// <summary>Resends shard-wide settings and scripts when a replica attaches, because it may have missed them. This is harmless for the other replicas.</summary>
+    /// <summary>
+    /// Resends shard-wide settings and scripts when a replica attaches, because it may have missed them. This is harmless for the other replicas.
+    /// </summary>
     public void ReplicaAttached()
     {
         if (engine.MaySendToReplicas)

@@ -69,7 +69,10 @@ public interface IReplicationControl
     /// <summary>The error for REPLICAOF or FAILOVER from another cluster's sentinel; null if the session may send them.</summary>
     string? RefusesOrder(ClientSession by) => null;
 
-    /// <summary>Reports that the data no longer matches the replication stream, so replicas need a full resynchronisation. This happens when a command runs out of memory midway, or fails on a replica.</summary>
+    /// <summary>
+    /// Reports that the data no longer matches the replication stream, so replicas need a full resynchronisation. This happens when a command runs out of
+    /// memory midway, or fails on a replica.
+    /// </summary>
     void Diverged();
 
     /// <summary>Whether a backup or copy has read the stream since startup, and so may reconnect to continue.</summary>
@@ -155,7 +158,9 @@ public sealed record MasterLinkFacts
 public sealed record LeaseFacts(WriteRight Right, long RemainingMs, int Sentinels);
 
 /// <summary>The quorum of a shard, as a data node sees it.</summary>
-/// <param name="MemberState">The member state that sentinels read: the epoch of the node's data, whether it still has everything it confirmed, and the quorum's members.</param>
+/// <param name="MemberState">
+/// The member state that sentinels read: the epoch of the node's data, whether it still has everything it confirmed, and the quorum's members.
+/// </param>
 public sealed record QuorumFacts(string MemberState)
 {
     /// <summary>The name under which the sentinels watch the shard.</summary>

@@ -12,7 +12,10 @@ public interface IReplicationStream
     /// <summary>As <see cref="Append"/>, for a command that changes no data: a file does not need it.</summary>
     void AppendForReplicas(ReadOnlySpan<byte> bytes) => Append(bytes);
 
-    /// <summary>Whether anything consumes the stream; if not, commands need not be encoded. On a replica only the append-only file does, because sub-replicas get the master's stream unchanged.</summary>
+    /// <summary>
+    /// Whether anything consumes the stream; if not, commands need not be encoded. On a replica only the append-only file does, because sub-replicas get the
+    /// master's stream unchanged.
+    /// </summary>
     bool HasConsumers(bool isReplica) => !isReplica;
 
     /// <summary>Everything that one request propagated has been appended: the offset now lies between commands.</summary>

@@ -20,7 +20,10 @@ public interface IServerControl
     /// <summary>The process's resource usage and network traffic so far.</summary>
     ProcessCounters GetCounters();
 
-    /// <summary>The bytes in connection buffers outside the engine: pending or executing requests, and unsent replies. Excludes replicas and closed connections, even if the engine has not seen the close yet. Read before every command while <c>maxmemory</c> is set.</summary>
+    /// <summary>
+    /// The bytes in connection buffers outside the engine: pending or executing requests, and unsent replies. Excludes replicas and closed connections, even if
+    /// the engine has not seen the close yet. Read before every command while <c>maxmemory</c> is set.
+    /// </summary>
     long ConnectionMemory => 0;
 
     /// <summary>The state of loading a data set; null when none is being loaded.</summary>
@@ -41,7 +44,9 @@ public interface IServerControl
     /// <summary>BGREWRITEAOF.</summary>
     SaveResult RewriteAof() => SaveResult.Failed("ERR Can't execute an AOF background rewriting. Please check the server logs for more information.");
 
-    /// <summary>Requests a call of <see cref="HostEvents.FsyncProgressed"/> after the next fsync of the append-only file, because a client is waiting.</summary>
+    /// <summary>
+    /// Requests a call of <see cref="HostEvents.FsyncProgressed"/> after the next fsync of the append-only file, because a client is waiting.
+    /// </summary>
     void AwaitFsync()
     {
     }
@@ -74,7 +79,10 @@ public interface IServerControl
     /// <summary>Applies a CONFIG SET change outside the engine. Returns null, or an error, in which case the engine rolls the change back.</summary>
     string? ApplySetting(ConfigParameter setting);
 
-    /// <summary>Applies effects that depend on several settings, at the end of a CONFIG SET. Returns null, or an error, in which case the engine rolls back all of its changes.</summary>
+    /// <summary>
+    /// Applies effects that depend on several settings, at the end of a CONFIG SET. Returns null, or an error, in which case the engine rolls back all of its
+    /// changes.
+    /// </summary>
     string? EndSettings() => null;
 
     /// <summary>CONFIG REWRITE. Returns an error's text, or null.</summary>
@@ -83,10 +91,15 @@ public interface IServerControl
     /// <summary>SHUTDOWN. Returns an error's text, or null when the process will end: the connection gets no reply then.</summary>
     string? Shutdown(ShutdownOptions options);
 
-    /// <summary>Frees detached memory (UNLINK, FLUSHALL ASYNC) without delaying commands. Called on the engine's thread. The default implementation frees it at once.</summary>
+    /// <summary>
+    /// Frees detached memory (UNLINK, FLUSHALL ASYNC) without delaying commands. Called on the engine's thread. The default implementation frees it at once.
+    /// </summary>
     void FreeInBackground(IDisposable memory) => memory.Dispose();
 
-    /// <summary>Requests a call of <see cref="Execution.Housekeeping.ContinueWork"/> after the messages already queued. If the host ignores this, the work waits for the next command or <see cref="Execution.Housekeeping.Cron"/>.</summary>
+    /// <summary>
+    /// Requests a call of <see cref="Execution.Housekeeping.ContinueWork"/> after the messages already queued. If the host ignores this, the work waits for the
+    /// next command or <see cref="Execution.Housekeeping.Cron"/>.
+    /// </summary>
     void RequestTurn()
     {
     }
@@ -96,7 +109,10 @@ public interface IServerControl
     {
     }
 
-    /// <summary>Serves other clients during a long-running script: pass their requests to <see cref="CommandEngine.ExecuteWhileBusy"/> and send the output. Called repeatedly until the script ends; must return quickly.</summary>
+    /// <summary>
+    /// Serves other clients during a long-running script: pass their requests to <see cref="CommandEngine.ExecuteWhileBusy"/> and send the output. Called
+    /// repeatedly until the script ends; must return quickly.
+    /// </summary>
     void ServeWhileBusy()
     {
     }
@@ -106,13 +122,18 @@ public interface IServerControl
     {
     }
 
-    /// <summary>Starts sending keys to another server without blocking. Call <see cref="HostEvents.EndMigration"/> when done, never from inside this call. Returns false if this host cannot open connections.</summary>
+    /// <summary>
+    /// Starts sending keys to another server without blocking. Call <see cref="HostEvents.EndMigration"/> when done, never from inside this call. Returns false
+    /// if this host cannot open connections.
+    /// </summary>
     bool BeginMigration(Migrations.Migration migration) => false;
 
     /// <summary>Whether the host can forward requests to the new master after a handover.</summary>
     bool CanForwardToSuccessor => false;
 
-    /// <summary>Forwards a request to the new master without blocking. Call <see cref="HostEvents.EndLateRequest"/> when done, never from inside this call.</summary>
+    /// <summary>
+    /// Forwards a request to the new master without blocking. Call <see cref="HostEvents.EndLateRequest"/> when done, never from inside this call.
+    /// </summary>
     void ForwardToSuccessor(Execution.SuccessorRequest late)
     {
     }
@@ -125,7 +146,8 @@ public interface IServerControl
     /// <summary>Begins to move slots of this master to other shards, one move after the other. Returns why it cannot, or null.</summary>
     /// <param name="moves">The slots, and the shards that get them.</param>
     /// <param name="joinsWaiting">Whether the moves may be merged with queued ones.</param>
-    string? MoveSlots(IReadOnlyList<(IReadOnlyList<Slots.SlotRange> Slots, string ShardName)> moves, bool joinsWaiting = false) => "ERR This host moves no slots";
+    string? MoveSlots(IReadOnlyList<(IReadOnlyList<Slots.SlotRange> Slots, string ShardName)> moves, bool joinsWaiting = false) =>
+        "ERR This host moves no slots";
 
     /// <summary>The error if this master cannot move slots away; otherwise null.</summary>
     string? MoveRefusal => null;

@@ -3,7 +3,10 @@ namespace AkkaKv.Commands.Host;
 /// <summary>The connection's side of a session: sends its output and closes it. Called on the engine's thread.</summary>
 public interface ISessionHost
 {
-    /// <summary>Asks the host to send output that the session's own request did not produce, such as a published message or the reply after blocking. May be called many times before the host sends; must not call the engine.</summary>
+    /// <summary>
+    /// Asks the host to send output that the session's own request did not produce, such as a published message or the reply after blocking. May be called many
+    /// times before the host sends; must not call the engine.
+    /// </summary>
     void OutputReady();
 
     /// <summary>Close the connection once its output is sent. <paramref name="reason"/> is for the log. Must not call the engine before it returns.</summary>
@@ -15,7 +18,9 @@ public interface ISessionHost
     /// <summary>Whether the client has sent requests that are not executed yet. Valid only while its session is blocked.</summary>
     bool HasMoreInput => false;
 
-    /// <summary>Whether the client is known to have hung up. The host may not have called <see cref="Sessions.SessionClosing.HangUp"/> yet, but it will.</summary>
+    /// <summary>
+    /// Whether the client is known to have hung up. The host may not have called <see cref="Sessions.SessionClosing.HangUp"/> yet, but it will.
+    /// </summary>
     bool HasHungUp => false;
 
     /// <summary>The sizes that CLIENT LIST shows, in bytes.</summary>

@@ -1,7 +1,10 @@
 namespace AkkaKv.Commands.Host;
 
 /// <summary>Provides <c>INFO akkakv_status</c> at the RESP ports of all roles. Safe from any thread.</summary>
-/// <remarks>The status needs a round trip to the sentinels, and no port may block for that. So the first request starts it and gets <see cref="Pending"/>, and the client asks again.</remarks>
+/// <remarks>
+/// The status needs a round trip to the sentinels, and no port may block for that. So the first request starts it and gets <see cref="Pending"/>, and the
+/// client asks again.
+/// </remarks>
 public interface IStatusSource
 {
     /// <summary>The name of the section, and of its only field.</summary>

@@ -3,7 +3,9 @@ using AkkaKv.Commands.Search;
 
 namespace AkkaKv.Commands.Host;
 
-/// <summary>Exports and imports the state other than keys (users, functions, scripts, search indexes and settings) for files, replicas and other shards.</summary>
+/// <summary>
+/// Exports and imports the state other than keys (users, functions, scripts, search indexes and settings) for files, replicas and other shards.
+/// </summary>
 public sealed class ServerDefinitions(CommandEngine engine)
 {
     /// <summary>The passwords of the configuration.</summary>
@@ -28,12 +30,14 @@ public sealed class ServerDefinitions(CommandEngine engine)
     /// <param name="libraries">The libraries' source code.</param>
     /// <param name="keepsOthers">Whether existing libraries are kept.</param>
     /// <param name="replaces">Whether a library replaces an existing one of the same name.</param>
-    public string? LoadFunctionLibraries(IReadOnlyList<byte[]> libraries, bool keepsOthers, bool replaces) => engine.Scripts.Functions.LoadAll(libraries, keepsOthers, replaces, out _);
+    public string? LoadFunctionLibraries(IReadOnlyList<byte[]> libraries, bool keepsOthers, bool replaces) =>
+        engine.Scripts.Functions.LoadAll(libraries, keepsOthers, replaces, out _);
 
     /// <summary>Replaces the search indexes with those of loaded data, outside of any command, and logs any that could not be loaded.</summary>
     public void ReplaceIndexes(IndexSet indexes)
     {
-        foreach (string loss in indexes.Losses.Concat(engine.Indexes.ReplaceDefinitions(indexes.Requests).Select(problem => $"A search index is left out: {problem}")))
+        foreach (string loss in indexes.Losses.Concat(
+            engine.Indexes.ReplaceDefinitions(indexes.Requests).Select(problem => $"A search index is left out: {problem}")))
         {
             engine.Server.Log(3, loss);
         }

@@ -11,7 +11,8 @@ namespace AkkaKv.Commands.Host;
 /// <param name="KeysSent">The number of keys sent to the target.</param>
 /// <param name="BytesLeft">The bytes not yet sent.</param>
 /// <param name="PauseMs">How long requests for the slots had to wait at the end.</param>
-public sealed record SlotMoveReport(SlotMove Move, long CreatedAtMs, long ChangedAtMs, string State, string Message, long KeysSent, long BytesLeft, long PauseMs)
+public sealed record SlotMoveReport(
+    SlotMove Move, long CreatedAtMs, long ChangedAtMs, string State, string Message, long KeysSent, long BytesLeft, long PauseMs)
 {
     /// <summary>Whether the source is still checking that the target accepts its login and has room for the keys.</summary>
     public bool IsBeingChecked { get; init; }

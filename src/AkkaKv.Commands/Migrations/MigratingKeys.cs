@@ -7,7 +7,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Migrations;
 
-/// <summary>The keys that MIGRATE is sending to other servers. Redis blocks the whole server for MIGRATE; here only writes that name such a key wait, so that none is lost. Changes that do not name their keys (scripts, FLUSHALL, expiry) do not wait; a key changed that way is not removed at the end.</summary>
+/// <summary>
+/// The keys that MIGRATE is sending to other servers. Redis blocks the whole server for MIGRATE; here only writes that name such a key wait, so that none is
+/// lost. Changes that do not name their keys (scripts, FLUSHALL, expiry) do not wait; a key changed that way is not removed at the end.
+/// </summary>
 /// <remarks>While nothing migrates, all of this costs one comparison.</remarks>
 internal sealed class MigratingKeys
 {

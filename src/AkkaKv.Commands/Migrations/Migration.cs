@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Migrations;
 
-/// <summary>One MIGRATE in progress. The host sends <see cref="Request"/> to the target and reads one reply per command, while the engine serves other clients. The result comes back through <see cref="Host.HostEvents.EndMigration"/>.</summary>
+/// <summary>
+/// One MIGRATE in progress. The host sends <see cref="Request"/> to the target and reads one reply per command, while the engine serves other clients. The
+/// result comes back through <see cref="Host.HostEvents.EndMigration"/>.
+/// </summary>
 public sealed class Migration
 {
     internal Migration(MigrationTarget target, int databaseIndex, bool keepsKeys, IReadOnlyList<MigratingKey> keys, OutputBuffer request, int preliminaries)
@@ -39,7 +42,9 @@ public sealed class Migration
     internal IReadOnlyList<MigratingKey> Keys { get; }
 }
 
-/// <summary>A second request of a migration, with the hashes whose fields expire in Valkey's form. No payload of such a hash suits both Redis and Valkey.</summary>
+/// <summary>
+/// A second request of a migration, with the hashes whose fields expire in Valkey's form. No payload of such a hash suits both Redis and Valkey.
+/// </summary>
 /// <param name="Request">AUTH and SELECT again, then one RESTORE for each of these hashes.</param>
 /// <param name="Replies">For each of them, the index of its reply to the first request.</param>
 public sealed record ValkeyMigrationRetry(byte[] Request, IReadOnlyList<int> Replies);

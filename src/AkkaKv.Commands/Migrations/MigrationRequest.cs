@@ -4,7 +4,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Migrations;
 
-/// <summary>The arguments of MIGRATE host port key|"" destination-db timeout [COPY] [REPLACE] [AUTH password] [AUTH2 username password] [KEYS key ...].</summary>
+/// <summary>
+/// The arguments of MIGRATE host port key|"" destination-db timeout [COPY] [REPLACE] [AUTH password] [AUTH2 username password] [KEYS key ...].
+/// </summary>
 internal readonly ref struct MigrationRequest
 {
     private const int KeyPosition = 3;

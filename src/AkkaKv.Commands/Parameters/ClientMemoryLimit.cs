@@ -43,5 +43,6 @@ public readonly record struct ClientMemoryLimit(long Bytes, int Percent)
     }
 
     /// <summary>As CONFIG GET shows it.</summary>
-    public override string ToString() => Percent > 0 ? string.Create(CultureInfo.InvariantCulture, $"{Percent}%") : Bytes.ToString(CultureInfo.InvariantCulture);
+    public override string ToString() =>
+        Percent > 0 ? string.Create(CultureInfo.InvariantCulture, $"{Percent}%") : Bytes.ToString(CultureInfo.InvariantCulture);
 }

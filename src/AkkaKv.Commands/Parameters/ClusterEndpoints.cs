@@ -2,12 +2,18 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>Chooses the host reported to cluster clients, from the answering node's <c>cluster-preferred-endpoint-type</c> and the named node's <c>cluster-announce-hostname</c>.</summary>
+/// <summary>
+/// Chooses the host reported to cluster clients, from the answering node's <c>cluster-preferred-endpoint-type</c> and the named node's
+/// <c>cluster-announce-hostname</c>.
+/// </summary>
 internal static class ClusterEndpoints
 {
     private const int HostnameMax = 256;
 
-    /// <summary>The host to report for a node; null means the host that the client is connected to. If the node has no hostname, its address is used, where Redis reports <c>?</c>.</summary>
+    /// <summary>
+    /// The host to report for a node; null means the host that the client is connected to. If the node has no hostname, its address is used, where Redis
+    /// reports <c>?</c>.
+    /// </summary>
     public static string? HostOf(this ClusterEndpointType type, Shard shard, ShardNode node) => type switch
     {
         ClusterEndpointType.Unknown => null,
@@ -18,5 +24,7 @@ internal static class ClusterEndpoints
     /// <summary>Validates a hostname. Returns Redis's error text, or null.</summary>
     public static string? CheckHostname(string text) =>
         text.Length >= HostnameMax ? $"Hostnames must be less than {HostnameMax} characters"
-        : text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.') ? null : "Hostnames may only contain alphanumeric characters, hyphens or dots";
+        : text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.')
+            ? null
+            : "Hostnames may only contain alphanumeric characters, hyphens or dots";
 }

@@ -79,7 +79,9 @@ public sealed class Setting<T> : ConfigParameter
         if (Is(SettingTraits.OneValue))
         {
             string only = _type.Show(Default);
-            return text.Equals(only, StringComparison.OrdinalIgnoreCase) ? null : Parse(text, ref value, settings.RepliesAsRedis8) ?? $"it is always '{only}' here";
+            return text.Equals(only, StringComparison.OrdinalIgnoreCase)
+                ? null
+                : Parse(text, ref value, settings.RepliesAsRedis8) ?? $"it is always '{only}' here";
         }
 
         string? wrong = Parse(text, ref value, settings.RepliesAsRedis8);

@@ -8,7 +8,8 @@ public static class ConfigTable
         [.. Setting.Rows.Where(row => !row.Is(SettingTraits.HoconOnly)), .. ParametersWithoutEffect.All, .. NewerParametersWithoutEffect.All];
 
     /// <summary>The rows that have a path in reference.conf, by that path.</summary>
-    public static IReadOnlyDictionary<string, ConfigParameter> ByPath { get; } = Setting.Rows.Where(row => row.Path is not null).ToDictionary(row => row.Path!, StringComparer.Ordinal);
+    public static IReadOnlyDictionary<string, ConfigParameter> ByPath { get; } = Setting.Rows.Where(row => row.Path is not null)
+        .ToDictionary(row => row.Path!, StringComparer.Ordinal);
 
     private static readonly Dictionary<string, ConfigParameter> ByName = All.Select(row => (row.Name, row))
         .Concat(All.Where(row => row.Alias is not null).Select(row => (row.Alias!, row)))

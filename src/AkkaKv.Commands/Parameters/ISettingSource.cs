@@ -1,6 +1,8 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>The merged HOCON configuration, as setting types read it. An invalid value is reported, and a placeholder is returned. Limits are inclusive.</summary>
+/// <summary>
+/// The merged HOCON configuration, as setting types read it. An invalid value is reported, and a placeholder is returned. Limits are inclusive.
+/// </summary>
 public interface ISettingSource
 {
     /// <summary>Reports a problem that the caller has found.</summary>

@@ -77,7 +77,9 @@ internal static class ParameterChanges
         return null;
     }
 
-    /// <summary>Whether the request sets bind, port or tls-port to its current value. Only Redis can change these at run time, so this is accepted as a no-op.</summary>
+    /// <summary>
+    /// Whether the request sets bind, port or tls-port to its current value. Only Redis can change these at run time, so this is accepted as a no-op.
+    /// </summary>
     private static bool IsUnchangedFixedValue(CommandEngine engine, string name, string value) =>
         ConfigTable.Find(name) is { Name: "bind" or "port" or "tls-port" } parameter && parameter.Show(engine.Settings) == value;
 

@@ -3,7 +3,11 @@ using static AkkaKv.Commands.Parameters.SettingTypes;
 
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>Redis parameters for features that AkkaKv lacks: its threads, forks, crash reports, init system support and cluster bus. They exist because clients and test suites read and set them. A parameter with no visible effect stores any value; one that would promise some behaviour accepts only the value that is true for AkkaKv.</summary>
+/// <summary>
+/// Redis parameters for features that AkkaKv lacks: its threads, forks, crash reports, init system support and cluster bus. They exist because clients and test
+/// suites read and set them. A parameter with no visible effect stores any value; one that would promise some behaviour accepts only the value that is true for
+/// AkkaKv.
+/// </summary>
 internal static class ParametersWithoutEffect
 {
     private const int ScoreMax = 2000;

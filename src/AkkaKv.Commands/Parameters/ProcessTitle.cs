@@ -1,6 +1,8 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>Validates <c>proc-title-template</c>, the template for Redis's process title. Variables are in braces, and two opening braces are a literal brace.</summary>
+/// <summary>
+/// Validates <c>proc-title-template</c>, the template for Redis's process title. Variables are in braces, and two opening braces are a literal brace.
+/// </summary>
 internal static class ProcessTitle
 {
     private const string Wrong = "template format is invalid or contains unknown variables";

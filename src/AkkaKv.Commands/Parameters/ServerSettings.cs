@@ -5,7 +5,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>A server's current settings. Each can be read through its <see cref="Setting"/> row. Those that the engine needs while serving commands are also plain properties, with Redis's defaults. The host fills them in before the engine starts.</summary>
+/// <summary>
+/// A server's current settings. Each can be read through its <see cref="Setting"/> row. Those that the engine needs while serving commands are also plain
+/// properties, with Redis's defaults. The host fills them in before the engine starts.
+/// </summary>
 public sealed class ServerSettings : ISettingValues
 {
     /// <summary>The values that have no property. Replaced as a whole, so that any thread may read them.</summary>

@@ -25,7 +25,8 @@ internal static class SettingTypes
     /// <summary>Only the configuration takes a percentage. CONFIG SET refuses one, as Redis does.</summary>
     public static readonly SettingType<long> MemoryLimit = Size(0) with { Read = (source, path) => source.MemoryLimit(path) };
 
-    public static readonly SettingType<string> ZoneName = CheckedText(text => text.Any(char.IsControl) ? "argument must not contain control characters" : null) with
+    public static readonly SettingType<string> ZoneName =
+        CheckedText(text => text.Any(char.IsControl) ? "argument must not contain control characters" : null) with
     {
         Read = (source, path) =>
         {
@@ -43,9 +44,11 @@ internal static class SettingTypes
 
     public static readonly SettingType<int> PortNumber = Whole(0, 65535) with { Read = (source, path) => source.Port(path, allowZero: true) };
 
-    public static readonly SettingType<ProtectedAction> ProtectedActionChoice = OneOf(("no", ProtectedAction.No), ("yes", ProtectedAction.Yes), ("local", ProtectedAction.Local));
+    public static readonly SettingType<ProtectedAction> ProtectedActionChoice = OneOf(
+        ("no", ProtectedAction.No), ("yes", ProtectedAction.Yes), ("local", ProtectedAction.Local));
 
-    public static readonly SettingType<int> Permissions = new((text, ref value) => FilePermissions.Parse(text, out value), FilePermissions.Format, (source, path) =>
+    public static readonly SettingType<int> Permissions = new(
+        (text, ref value) => FilePermissions.Parse(text, out value), FilePermissions.Format, (source, path) =>
     {
         string text = source.Text(path);
         if (FilePermissions.Parse(text, out int mode) is not null)
@@ -71,10 +74,12 @@ internal static class SettingTypes
     };
 
     public static readonly SettingType<ClientMemoryLimit> ClientMemory =
-        new((text, ref value) => ClientMemoryLimit.Parse(text, out value), limit => limit.ToString(), (source, path) => source.ClientMemory(path)) { IsSize = true };
+        new((text, ref value) => ClientMemoryLimit.Parse(text, out value), limit => limit.ToString(),
+            (source, path) => source.ClientMemory(path)) { IsSize = true };
 
     public static readonly SettingType<KeyspaceEvents> EventLetters =
-        new((text, ref value) => KeyspaceEventLetters.TryParse(text, out value) ? null : "Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.", KeyspaceEventLetters.Format)
+        new((text, ref value) => KeyspaceEventLetters.TryParse(text, out value) ? null : "Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.",
+            KeyspaceEventLetters.Format)
         {
             IsQuoted = true,
             RefusalOfRedis70 = "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.",
@@ -86,7 +91,9 @@ internal static class SettingTypes
 
     /// <summary>A number between 0 and 1, exclusive.</summary>
     public static readonly SettingType<double> Probability = new(
-        (text, ref value) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out value) && value is > 0 and < 1 ? null : "argument must be in the range (0, 1)",
+        (text, ref value) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out value) && value is > 0 and < 1
+            ? null
+            : "argument must be in the range (0, 1)",
         value => value.ToString("g", CultureInfo.InvariantCulture));
 
     /// <summary>A master's address, "host port". HOCON gets host:port, unless the host contains a colon or a space; then the REPLICAOF form is kept.</summary>
@@ -151,7 +158,9 @@ internal static class SettingTypes
     /// <summary>Bytes, with or without a unit. Redis reads the empty text as 0.</summary>
     public static SettingType<long> Size(long min) => Number(min) with
     {
-        Parse = (text, ref value) => MemorySize.TryParse(text.Length > 0 ? text : "0", out value) ? Outside(value, min, long.MaxValue) : "argument must be a memory value",
+        Parse = (text, ref value) => MemorySize.TryParse(text.Length > 0 ? text : "0", out value)
+            ? Outside(value, min, long.MaxValue)
+            : "argument must be a memory value",
         Read = (source, path) => source.Bytes(path, min, long.MaxValue),
         IsSize = true,
     };
@@ -166,7 +175,8 @@ internal static class SettingTypes
     private static SettingType<TimeSpan> Duration(long unitTicks, string unit, int min, int max, int? shortestMs) =>
         Counted(min, max, number => new TimeSpan(number * unitTicks), value => value.Ticks / unitTicks) with
         {
-            Read = (source, path) => source.Duration(path, new TimeSpan(shortestMs * TimeSpan.TicksPerMillisecond ?? min * unitTicks), new TimeSpan(max * unitTicks)),
+            Read = (source, path) => source.Duration(
+                path, new TimeSpan(shortestMs * TimeSpan.TicksPerMillisecond ?? min * unitTicks), new TimeSpan(max * unitTicks)),
             ToHocon = text => text + unit,
         };
 
@@ -174,7 +184,9 @@ internal static class SettingTypes
     private static SettingType<T> Counted<T>(long min, long max, Func<long, T> fromNumber, Func<T, long> toNumber) => new(
         (text, ref value) =>
         {
-            string? wrong = DecimalNumber.TryParse(Encoding.UTF8.GetBytes(text), out long number) ? Outside(number, min, max) : "argument couldn't be parsed into an integer";
+            string? wrong = DecimalNumber.TryParse(Encoding.UTF8.GetBytes(text), out long number)
+                ? Outside(number, min, max)
+                : "argument couldn't be parsed into an integer";
             if (wrong is null)
             {
                 value = fromNumber(number);

@@ -11,7 +11,9 @@ public static class ShutdownOnSignal
 
     private static readonly string[] WordsOfRedis = [Default, "save", "nosave", "now", "force"];
 
-    /// <summary>All options, including Valkey's two, in CONFIG GET's order. <c>failover</c> changes nothing: a master in a cluster always hands over first.</summary>
+    /// <summary>
+    /// All options, including Valkey's two, in CONFIG GET's order. <c>failover</c> changes nothing: a master in a cluster always hands over first.
+    /// </summary>
     private static readonly string[] Words = [.. WordsOfRedis, "safe", "failover"];
 
     /// <summary>The shutdown options currently configured for a signal.</summary>
@@ -27,7 +29,8 @@ public static class ShutdownOnSignal
     /// <summary>Whether the signal must not stop a master that still has slots (<c>safe</c>). The arguments are those of <see cref="Of"/>.</summary>
     public static bool IsSafe(ServerSettings settings, bool isInterrupt) => WordsFor(settings, isInterrupt).Contains("safe");
 
-    private static string[] WordsFor(ServerSettings settings, bool isInterrupt) => settings.Get(isInterrupt ? Setting.ShutdownOnSigint : Setting.ShutdownOnSigterm).Split(' ');
+    private static string[] WordsFor(ServerSettings settings, bool isInterrupt) =>
+        settings.Get(isInterrupt ? Setting.ShutdownOnSigint : Setting.ShutdownOnSigterm).Split(' ');
 
     private static string? Parse(string text, ref string value)
     {

@@ -48,5 +48,7 @@ internal static class SlotMetricsSetting
     }
 
     private static string Show(SlotMetrics metrics) =>
-        metrics is SlotMetrics.None or All ? OneWord.Show(metrics) : string.Join(' ', Parts.Where(part => metrics.HasFlag(part.Metrics)).Select(part => part.Word));
+        metrics is SlotMetrics.None or All
+            ? OneWord.Show(metrics)
+            : string.Join(' ', Parts.Where(part => metrics.HasFlag(part.Metrics)).Select(part => part.Word));
 }

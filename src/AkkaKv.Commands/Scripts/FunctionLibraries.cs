@@ -85,7 +85,8 @@ internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
         FunctionLibrary? old = _libraries.GetValueOrDefault(name);
         foreach (RegisteredFunction function in library!.Functions)
         {
-            if (_functions.ContainsKey(function.Name) && old?.Functions.Any(known => known.Name.Equals(function.Name, StringComparison.OrdinalIgnoreCase)) != true)
+            if (_functions.ContainsKey(function.Name)
+                && old?.Functions.Any(known => known.Name.Equals(function.Name, StringComparison.OrdinalIgnoreCase)) != true)
             {
                 Release(library);
                 return $"ERR Function {function.Name} already exists";

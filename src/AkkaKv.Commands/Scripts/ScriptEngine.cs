@@ -41,7 +41,9 @@ internal sealed class ScriptEngine : IDisposable
         Functions.Clear()?.Dispose();
     }
 
-    /// <summary>The command flags for a request that runs a script: derived from the script's declared flags, or the command's own if it declares none.</summary>
+    /// <summary>
+    /// The command flags for a request that runs a script: derived from the script's declared flags, or the command's own if it declares none.
+    /// </summary>
     public CommandFlags FlagsOf(CommandRow row, in Arguments request)
     {
         ScriptFlags flags = ScriptFlagsOf(row, request);

@@ -10,7 +10,9 @@ using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Commands.Scripts;
 
-/// <summary>The running script or function: its permissions, its progress, and the internal session on which it calls commands. Only one runs at a time.</summary>
+/// <summary>
+/// The running script or function: its permissions, its progress, and the internal session on which it calls commands. Only one runs at a time.
+/// </summary>
 internal sealed class ScriptRun : IScriptHost, ISessionHost
 {
     /// <summary>The time limit for a library to register its functions, as in Redis.</summary>
@@ -190,7 +192,8 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
             {
                 IsBusy = true;
                 _request = new OwnedArguments(_runner.RunningRequest);
-                _engine.Server.Log(3, $"Slow script detected: still in execution after {elapsedMs} milliseconds. Its name is {Name}; SCRIPT KILL or FUNCTION KILL ends it.");
+                _engine.Server.Log(
+                    3, $"Slow script detected: still in execution after {elapsedMs} milliseconds. Its name is {Name}; SCRIPT KILL or FUNCTION KILL ends it.");
             }
 
             _engine.Server.ServeWhileBusy();
@@ -247,7 +250,8 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
             return "ERR Write commands are not allowed from read-only scripts."u8;
         }
 
-        if (_engine.Cluster is { } cluster && !fromMaster && _slots.CheckScriptCall(cluster, Caller, _flags, ref _slot, row, request) is { IsEmpty: false } foreign)
+        if (_engine.Cluster is { } cluster && !fromMaster
+            && _slots.CheckScriptCall(cluster, Caller, _flags, ref _slot, row, request) is { IsEmpty: false } foreign)
         {
             return foreign;
         }

@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Scripts;
 
-/// <summary>Replicates the scripts that routed clients call by SHA-1, so that they still exist on the new master after a planned failover. Scripts of direct clients are not replicated, as in Redis 7: those clients are disconnected at a failover, and their libraries then reload the scripts.</summary>
+/// <summary>
+/// Replicates the scripts that routed clients call by SHA-1, so that they still exist on the new master after a planned failover. Scripts of direct clients are
+/// not replicated, as in Redis 7: those clients are disconnected at a failover, and their libraries then reload the scripts.
+/// </summary>
 internal sealed class SharedScripts(CommandEngine engine)
 {
     /// <summary>The limit on replicated EVAL scripts. An application that generates a new script for each call never uses EVALSHA.</summary>

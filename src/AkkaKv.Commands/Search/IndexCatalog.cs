@@ -51,7 +51,9 @@ public sealed class IndexCatalog : IDisposable
         .. _byAlias.Select(alias => new[] { "FT.ALIASADD", alias.Key, alias.Value.Definition.Name }.Select(Encoding.Latin1.GetBytes).ToArray()),
     ];
 
-    /// <summary>Replaces the indexes with those from <see cref="GetDefinitionRequests"/> of another server or a file. An index whose definition is unchanged is kept.</summary>
+    /// <summary>
+    /// Replaces the indexes with those from <see cref="GetDefinitionRequests"/> of another server or a file. An index whose definition is unchanged is kept.
+    /// </summary>
     /// <returns>For each request that was left out, the index's name and why.</returns>
     public IReadOnlyList<string> ReplaceDefinitions(IReadOnlyList<byte[][]> requests)
     {

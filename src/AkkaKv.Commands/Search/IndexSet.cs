@@ -16,12 +16,14 @@ public sealed class IndexSet
     private readonly ImmutableSortedDictionary<string, IndexDefinition> _indexes;
     private readonly ImmutableSortedDictionary<string, string> _aliases;
 
-    private IndexSet(ImmutableSortedDictionary<string, IndexDefinition> indexes, ImmutableSortedDictionary<string, string> aliases, ImmutableList<string> losses) =>
+    private IndexSet(
+        ImmutableSortedDictionary<string, IndexDefinition> indexes, ImmutableSortedDictionary<string, string> aliases, ImmutableList<string> losses) =>
         (_indexes, _aliases, Losses) = (indexes, aliases, losses);
 
     /// <summary>No index.</summary>
     public static IndexSet Empty { get; } =
-        new(ImmutableSortedDictionary.Create<string, IndexDefinition>(StringComparer.Ordinal), ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal), []);
+        new(ImmutableSortedDictionary.Create<string, IndexDefinition>(StringComparer.Ordinal),
+            ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal), []);
 
     /// <summary>The number of indexes.</summary>
     public int Count => _indexes.Count;
@@ -35,13 +37,16 @@ public sealed class IndexSet
     internal IEnumerable<IndexDefinition> Definitions => _indexes.Values;
 
     /// <summary>The indexes of an RDB file. An unsupported Redis definition becomes one of the <see cref="Losses"/>.</summary>
-    /// <exception cref="NotSupportedException">A definition of ours is not supported, so a later release has written it. Leaving it out would lose an acknowledged write.</exception>
+    /// <exception cref="NotSupportedException">
+    /// A definition of ours is not supported, so a later release has written it. Leaving it out would lose an acknowledged write.
+    /// </exception>
     public static IndexSet Of(SavedIndexes saved)
     {
         IndexSet set = saved.Losses.Aggregate(Empty, (all, loss) => all.WithLoss(loss));
         try
         {
-            return saved.Requests.Select(request => new OwnedArguments(request)).Aggregate(set, (all, request) => saved.AreForeign ? all.After(request.View) : all.Apply(request.View));
+            return saved.Requests.Select(request => new OwnedArguments(request))
+                .Aggregate(set, (all, request) => saved.AreForeign ? all.After(request.View) : all.Apply(request.View));
         }
         catch (SearchException e)
         {
@@ -83,18 +88,21 @@ public sealed class IndexSet
             .. before._aliases.Where(alias => kept.Contains(alias.Value) && !_aliases.Contains(alias)).Select(alias => Request("FT.ALIASDEL", alias.Key)),
             .. before._indexes.Keys.Except(kept).Select(name => Request("FT.DROPINDEX", name)),
             .. _indexes.Where(index => !kept.Contains(index.Key)).Select(index => DefinitionWriter.ToArguments(index.Value)),
-            .. _aliases.Where(alias => !kept.Contains(alias.Value) || !before._aliases.Contains(alias)).Select(alias => Request("FT.ALIASADD", alias.Key, alias.Value)),
+            .. _aliases.Where(alias => !kept.Contains(alias.Value) || !before._aliases.Contains(alias))
+                .Select(alias => Request("FT.ALIASADD", alias.Key, alias.Value)),
         ];
     }
 
     /// <summary>One repeatable command that gives a server these indexes, and rebuilds none that it has already.</summary>
-    public OwnedArguments ToCommand(bool keepsOthers) => new("FT._RESTORE"u8.ToArray(), IndexPayload.Create(Requests), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
+    public OwnedArguments ToCommand(bool keepsOthers) =>
+        new("FT._RESTORE"u8.ToArray(), IndexPayload.Create(Requests), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
 
     private static byte[][] Request(params string[] words) => [.. words.Select(Encoding.Latin1.GetBytes)];
 
     private bool Has(string name) => _indexes.ContainsKey(name) || _aliases.ContainsKey(name);
 
-    private bool HasEqual(IndexDefinition index) => _indexes.TryGetValue(index.Name, out IndexDefinition? own) && (ReferenceEquals(own, index) || IndexCatalog.AreEqual(own, index));
+    private bool HasEqual(IndexDefinition index) =>
+        _indexes.TryGetValue(index.Name, out IndexDefinition? own) && (ReferenceEquals(own, index) || IndexCatalog.AreEqual(own, index));
 
     private IndexSet Apply(in Arguments command)
     {
@@ -112,13 +120,16 @@ public sealed class IndexSet
         };
     }
 
-    private IndexDefinition Find(string name) => _indexes.GetValueOrDefault(name) ?? throw new SearchException($"Unknown index name {IncompatibleKey.Quote(Encoding.Latin1.GetBytes(name))}");
+    private IndexDefinition Find(string name) =>
+        _indexes.GetValueOrDefault(name) ?? throw new SearchException($"Unknown index name {IncompatibleKey.Quote(Encoding.Latin1.GetBytes(name))}");
 
     /// <summary>A server that gets the definition later than the keys has to index them all.</summary>
     private IndexSet With(IndexDefinition definition) => new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, Losses);
 
     private IndexSet WithAlias(string alias, string index) =>
-        _indexes.ContainsKey(alias) ? throw new SearchException("Alias conflicts with an existing index name") : new(_indexes, _aliases.SetItem(alias, Find(index).Name), Losses);
+        _indexes.ContainsKey(alias)
+            ? throw new SearchException("Alias conflicts with an existing index name")
+            : new(_indexes, _aliases.SetItem(alias, Find(index).Name), Losses);
 
     private IndexSet WithLoss(string loss) => Losses.Count >= LossesMax || Losses.Contains(loss) ? this : new(_indexes, _aliases, Losses.Add(loss));
 }

@@ -156,7 +156,8 @@ internal sealed class IndexUpdates(CommandEngine engine)
         }
         catch (Exception e)
         {
-            engine.Server.Log(3, $"Updating the search index '{entry.Definition.Name}' failed inside the server, so the index is built again. Please report this: {e}");
+            engine.Server.Log(
+                3, $"Updating the search index '{entry.Definition.Name}' failed inside the server, so the index is built again. Please report this: {e}");
             engine.Indexes.Rebuild(entry, entry.Definition);
         }
 

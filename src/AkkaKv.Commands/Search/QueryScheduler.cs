@@ -6,7 +6,10 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>Runs queries. One that is not done after its first slice leaves its session waiting, and takes turns with the others as a job of <see cref="Execution.BackgroundWork"/>.</summary>
+/// <summary>
+/// Runs queries. One that is not done after its first slice leaves its session waiting, and takes turns with the others as a job of
+/// <see cref="Execution.BackgroundWork"/>.
+/// </summary>
 internal sealed class QueryScheduler(CommandEngine engine)
 {
     /// <summary>The maximum of queries that run interleaved. Further ones wait unstarted, so that their memory does not add up.</summary>
@@ -27,7 +30,9 @@ internal sealed class QueryScheduler(CommandEngine engine)
     /// <summary>The rows and groups of all running queries. They are outside of maxmemory, so that a query evicts no keys.</summary>
     public QueryMemory Memory { get; } = new();
 
-    /// <summary>Answers the running command by a query's steps, now or later. In a transaction or a script nothing else may run, so there it takes all steps at once.</summary>
+    /// <summary>
+    /// Answers the running command by a query's steps, now or later. In a transaction or a script nothing else may run, so there it takes all steps at once.
+    /// </summary>
     /// <param name="context">The command.</param>
     /// <param name="entry">The index that must be complete before the first step; null if none is read.</param>
     /// <param name="timeoutMs">0 for no limit; null for the server's setting.</param>

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>Handles search commands in a replication stream or AOF that are not in the command table. Redis 8 writes all of them with a leading underscore. An unsupported one is logged and skipped, because an unknown command would discard the other writes of its transaction.</summary>
+/// <summary>
+/// Handles search commands in a replication stream or AOF that are not in the command table. Redis 8 writes all of them with a leading underscore. An
+/// unsupported one is logged and skipped, because an unknown command would discard the other writes of its transaction.
+/// </summary>
 public sealed class ReplicatedSearchCommands
 {
     internal const string NotServed = "The command is not served";
@@ -22,9 +25,12 @@ public sealed class ReplicatedSearchCommands
     /// <summary>Whether a command with this name is one of a search module.</summary>
     public static bool IsCommand(ReadOnlySpan<byte> name) => name is [(byte)'_', .. var rest] ? HasPrefix(rest) : HasPrefix(name);
 
-    /// <summary>The sentence for a command that a master has executed and this server has not. It names the command's index, alias, dictionary or key.</summary>
+    /// <summary>
+    /// The sentence for a command that a master has executed and this server has not. It names the command's index, alias, dictionary or key.
+    /// </summary>
     internal static string DescribeLoss(in Arguments command, string reason) =>
-        $"The search command {IncompatibleKey.Quote(command[0])} for {IncompatibleKey.Quote(command.Count > 1 ? command[1] : [])} is left out: {reason.ReplaceLineEndings(" ")}";
+        $"The search command {IncompatibleKey.Quote(command[0])} for {IncompatibleKey.Quote(command.Count > 1 ? command[1] : [])} is left out: "
+            + $"{reason.ReplaceLineEndings(" ")}";
 
     internal ExecutionResult Dispatch(Dispatcher dispatcher, ClientSession session, in Arguments request, long nowMs)
     {

@@ -48,7 +48,9 @@ public sealed record BlockedOnMigrateTarget(Migrations.Migration Migration) : Bl
 /// <summary>WAIT: until <paramref name="Replicas"/> replicas have acknowledged <paramref name="Offset"/>.</summary>
 public sealed record BlockedForReplicas(int Replicas, long Offset) : BlockedState;
 
-/// <summary>WAITAOF: waiting until <paramref name="Replicas"/> replicas, and this server if <paramref name="Local"/> is set, have fsynced the client's writes.</summary>
+/// <summary>
+/// WAITAOF: waiting until <paramref name="Replicas"/> replicas, and this server if <paramref name="Local"/> is set, have fsynced the client's writes.
+/// </summary>
 /// <param name="Local">Whether to wait for the local fsync.</param>
 /// <param name="Replicas">How many replicas to wait for.</param>
 /// <param name="FileOffset">The position in the local append-only file.</param>

@@ -76,7 +76,9 @@ public sealed class ClientSession
     /// <summary>The address that the client connected to, as operators see it.</summary>
     public string ShownLocalAddress => Router is { Role: not RouterLinkRole.Shared } link ? link.LocalAddress : LocalAddress;
 
-    /// <summary>Whether the client notices role changes without being disconnected. True for routers, and for sentinels, which are recognised by their connection names.</summary>
+    /// <summary>
+    /// Whether the client notices role changes without being disconnected. True for routers, and for sentinels, which are recognised by their connection names.
+    /// </summary>
     public bool FindsMasterItself => IsRouted || IsSentinel;
 
     /// <summary>Whether the client had a write refused with READONLY.</summary>
@@ -87,7 +89,8 @@ public sealed class ClientSession
 
     /// <summary>Whether the connection belongs to a sentinel, judging by its name.</summary>
     public bool IsSentinel =>
-        Name.StartsWith("sentinel-", StringComparison.Ordinal) && (Name.EndsWith("-cmd", StringComparison.Ordinal) || Name.EndsWith("-pubsub", StringComparison.Ordinal));
+        Name.StartsWith("sentinel-", StringComparison.Ordinal)
+            && (Name.EndsWith("-cmd", StringComparison.Ordinal) || Name.EndsWith("-pubsub", StringComparison.Ordinal));
 
     /// <summary>The owner of the connection.</summary>
     public ISessionHost Host { get; }
@@ -226,7 +229,9 @@ public sealed class ClientSession
     /// <summary>Whether its replies are to be dropped: the link from a master, CLIENT REPLY OFF.</summary>
     internal bool IsMuted => Kind == SessionKind.Master || ReplyMode != ReplyMode.On;
 
-    /// <summary>Decides whether the starting request gets a reply. CLIENT REPLY SKIP applies to the one next command, which may be another CLIENT REPLY.</summary>
+    /// <summary>
+    /// Decides whether the starting request gets a reply. CLIENT REPLY SKIP applies to the one next command, which may be another CLIENT REPLY.
+    /// </summary>
     internal void BeginReply()
     {
         Reply.Muted = IsMuted;

@@ -2,10 +2,15 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Commands.Sessions;
 
-/// <summary>Applies client-output-buffer-limit to one client's unsent output. Exceeding the hard limit disconnects at once; exceeding the soft limit does after a continuous period. Times are monotonic milliseconds.</summary>
+/// <summary>
+/// Applies client-output-buffer-limit to one client's unsent output. Exceeding the hard limit disconnects at once; exceeding the soft limit does after a
+/// continuous period. Times are monotonic milliseconds.
+/// </summary>
 public struct OutputLimitGuard
 {
-    /// <summary>Output up to this size does not count, like Redis's fixed reply buffer. So even tiny limits never disconnect a client with short replies.</summary>
+    /// <summary>
+    /// Output up to this size does not count, like Redis's fixed reply buffer. So even tiny limits never disconnect a client with short replies.
+    /// </summary>
     private const long FreeBytes = 16 * 1024;
 
     private long? _overSoftSinceMs;

@@ -13,8 +13,11 @@ public sealed class RouterSessions(CommandEngine engine)
 
     private long MonotonicMs => engine.Server.TimestampNanoseconds / 1_000_000;
 
-    /// <summary>Whether <paramref name="asker"/> sees a connection as a client. Behind a router each client counts once, and the router's own connections do not.</summary>
-    internal static bool IsClientTo(ClientSession asker, ClientSession session) => asker.Router is null || session.Router is null or { Role: RouterLinkRole.Home };
+    /// <summary>
+    /// Whether <paramref name="asker"/> sees a connection as a client. Behind a router each client counts once, and the router's own connections do not.
+    /// </summary>
+    internal static bool IsClientTo(ClientSession asker, ClientSession session) =>
+        asker.Router is null || session.Router is null or { Role: RouterLinkRole.Home };
 
     /// <summary>The connection is being closed on purpose, so its router must close the client's too.</summary>
     public void Dismiss(ClientSession session)

@@ -3,7 +3,10 @@ namespace AkkaKv.Commands.Sessions;
 /// <summary>Closes connections from inside the engine. The host then calls <see cref="CommandEngine.Disconnect"/>.</summary>
 public sealed class SessionClosing(CommandEngine engine)
 {
-    /// <summary>Handles a client that has stopped sending. If its command is blocked on other clients, the connection is aborted, as in Redis; otherwise it may still read its replies.</summary>
+    /// <summary>
+    /// Handles a client that has stopped sending. If its command is blocked on other clients, the connection is aborted, as in Redis; otherwise it may still
+    /// read its replies.
+    /// </summary>
     public void HangUp(ClientSession session)
     {
         if (session.Blocked is Search.BlockedByQuery query)

@@ -2,10 +2,16 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Sessions;
 
-/// <summary>Estimates a session's managed memory, excluding its buffers. Each watched key, subscription or prefix has a fixed 64-bit .NET cost that includes its share of the lookup tables, so totals need no traversal.</summary>
+/// <summary>
+/// Estimates a session's managed memory, excluding its buffers. Each watched key, subscription or prefix has a fixed 64-bit .NET cost that includes its share
+/// of the lookup tables, so totals need no traversal.
+/// </summary>
 internal static class SessionMemory
 {
-    /// <summary>The fixed cost of a session: the object, its reply writer, its empty output buffer and its registry entry. A test measures 344 bytes with .NET 10 on x64.</summary>
+    /// <summary>
+    /// The fixed cost of a session: the object, its reply writer, its empty output buffer and its registry entry. A test measures 344 bytes with .NET 10 on
+    /// x64.
+    /// </summary>
     public const long SessionBytes = 512;
 
     private const long WatchedKeyBytes = 192;

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Statistics;
 
 /// <summary>Records each command once in the statistics, the command logs and the hot keys.</summary>
-/// <remarks>A command that blocks on keys runs in two parts, and is recorded with their sum when it replies. Redis 7.0 counts the call when it blocks, and logs nothing after a timeout. Redis 8.8 does both when the wait ends, however it ends.</remarks>
+/// <remarks>
+/// A command that blocks on keys runs in two parts, and is recorded with their sum when it replies. Redis 7.0 counts the call when it blocks, and logs nothing
+/// after a timeout. Redis 8.8 does both when the wait ends, however it ends.
+/// </remarks>
 internal sealed class CallRecorder(CommandEngine engine)
 {
     private readonly ServerSettings _settings = engine.Settings;

@@ -2,7 +2,10 @@ using AkkaKv.Commands.Host;
 
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>INFO counters kept by components that never reset them: sockets, replication and files. CONFIG RESETSTAT records their values, and INFO shows the increase since then.</summary>
+/// <summary>
+/// INFO counters kept by components that never reset them: sockets, replication and files. CONFIG RESETSTAT records their values, and INFO shows the increase
+/// since then.
+/// </summary>
 internal readonly record struct ExternalCounters(
     long InputBytes, long OutputBytes, long Reads, long Writes, long ReplicationInputBytes, long ReplicationOutputBytes,
     long SyncFull, long SyncPartialOk, long SyncPartialErr, long Saves, long AofRewrites, long DelayedFsyncs,

@@ -3,7 +3,10 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>The distribution of one command's run times. Each power of two of nanoseconds has 16 equal buckets, giving about 6 percent precision. Longer times count as one second, as in Redis.</summary>
+/// <summary>
+/// The distribution of one command's run times. Each power of two of nanoseconds has 16 equal buckets, giving about 6 percent precision. Longer times count as
+/// one second, as in Redis.
+/// </summary>
 public sealed class LatencyHistogram
 {
     private const int ClassBits = 4;

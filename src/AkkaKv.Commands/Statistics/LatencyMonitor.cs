@@ -1,6 +1,9 @@
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>Records events that take at least <c>latency-monitor-threshold</c>. As in Redis, it keeps the latest 160 samples per event, and only the longest within each second.</summary>
+/// <summary>
+/// Records events that take at least <c>latency-monitor-threshold</c>. As in Redis, it keeps the latest 160 samples per event, and only the longest within each
+/// second.
+/// </summary>
 public sealed class LatencyMonitor
 {
     /// <summary>A command that is not flagged as fast.</summary>

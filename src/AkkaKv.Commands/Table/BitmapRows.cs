@@ -23,7 +23,10 @@ internal static class BitmapRows
             Keys = [new KeySpec { Flags = "RW access update variable_flags", Begin = new KeyStartAtPosition(1), Find = new KeyRange(0, 1, 0) }],
             Routing = Route.ByKeys,
             Summary = "Reads, sets and increments integers of any width at any bit offset.",
-            Syntax = "key.key [operation(GET=encoding_offset{encoding offset.int}|write{[OVERFLOW=wrap_sat_fail(wrap!WRAP|sat!SAT|fail!FAIL)] write_operation(SET=encoding_offset_value{encoding offset.int value.int}|INCRBY=encoding_offset_increment{encoding offset.int increment.int})})+]",
+            Syntax =
+                "key.key [operation(GET=encoding_offset{encoding offset.int}|write{[OVERFLOW=wrap_sat_fail(wrap!WRAP|sat!SAT|fail!FAIL)] "
+                    + "write_operation(SET=encoding_offset_value{encoding offset.int value.int}|INCRBY=encoding_offset_increment{encoding offset.int "
+                    + "increment.int})})+]",
             Complexity = "O(1)",
         },
         new("bitfield_ro", -2, "6.0.0", ReadOnly | Fast, BitFieldCommands.ReadOnly)

@@ -59,7 +59,8 @@ internal static class BloomRows
             Keys = [KeySpec.Range("RW access insert", 1)],
             Routing = Route.ByKeys,
             Summary = "Adds items to a Bloom filter, which is created with these parameters if it is missing.",
-            Syntax = "key.key [CAPACITY=capacity.int] [ERROR=error.double] [EXPANSION=expansion.int] [nocreate!NOCREATE] [nonscaling!NONSCALING] items!ITEMS item+",
+            Syntax =
+                "key.key [CAPACITY=capacity.int] [ERROR=error.double] [EXPANSION=expansion.int] [nocreate!NOCREATE] [nonscaling!NONSCALING] items!ITEMS item+",
             Complexity = "O(k*N)",
         },
         new("bf.loadchunk", 4, "1.0.0", Write | DenyOom, BloomChunkCommands.LoadChunk)

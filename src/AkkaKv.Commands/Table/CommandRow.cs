@@ -6,7 +6,10 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Runs a command: reads its arguments, changes the data, writes the reply.</summary>
 public delegate void CommandHandler(CommandContext context);
 
-/// <summary>One command or subcommand in the command table. The gates read its flags; COMMAND and ACL read the rest. A row without a handler exists in Redis but is not implemented: it replies as an unknown command and is not listed.</summary>
+/// <summary>
+/// One command or subcommand in the command table. The gates read its flags; COMMAND and ACL read the rest. A row without a handler exists in Redis but is not
+/// implemented: it replies as an unknown command and is not listed.
+/// </summary>
 public sealed class CommandRow
 {
     private readonly CommandFlags _flags;
@@ -80,7 +83,9 @@ public sealed class CommandRow
     /// <summary>One sentence for COMMAND DOCS.</summary>
     public required string Summary { get; init; }
 
-    /// <summary>Redis's space-separated command tips for cluster clients: where to send the command, how to merge the replies, and whether the reply is deterministic.</summary>
+    /// <summary>
+    /// Redis's space-separated command tips for cluster clients: where to send the command, how to merge the replies, and whether the reply is deterministic.
+    /// </summary>
     public string Tips { get; init; } = "";
 
     /// <summary>Its arguments in the notation of <see cref="CommandSyntax"/>; empty: none.</summary>
@@ -199,7 +204,9 @@ public sealed class CommandRow
         FullName = Module is { HasUpperCaseNames: true } ? FullName.ToUpperInvariant() : FullName;
         _flagsOfRedis8 = Redis8Changes.Flags(FullName, _flags);
         Id = nextId++;
-        OnlyKeyAt = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position ? first.Position : 0;
+        OnlyKeyAt = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position
+            ? first.Position
+            : 0;
         foreach (CommandRow subcommand in Subcommands)
         {
             subcommand.Join(group, this, ref nextId);

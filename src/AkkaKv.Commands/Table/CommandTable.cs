@@ -98,7 +98,9 @@ public sealed class CommandTable
         return new CommandTable([.. groups]);
     }
 
-    /// <summary>A copy of the table with one command renamed (<c>rename-command</c>). The row is unchanged, so errors, statistics and ACL rules keep the original name.</summary>
+    /// <summary>
+    /// A copy of the table with one command renamed (<c>rename-command</c>). The row is unchanged, so errors, statistics and ACL rules keep the original name.
+    /// </summary>
     /// <param name="row">The command.</param>
     /// <param name="name">The new ASCII name, which must be unused; empty disables the command.</param>
     public CommandTable Renamed(CommandRow row, string name) => new(this, row, Encoding.ASCII.GetBytes(name));
@@ -123,7 +125,8 @@ public sealed class CommandTable
         while (true)
         {
             ref readonly (ulong Word, byte[] Name, CommandRow Row) named = ref _slots[slot % SlotCount];
-            if (named.Row is null || (named.Word == word && named.Name.Length == name.Length && (name.Length <= CommandName.WholeLengthMax || Ascii.EqualsIgnoreCase(named.Name, name))))
+            if (named.Row is null || (named.Word == word && named.Name.Length == name.Length
+                && (name.Length <= CommandName.WholeLengthMax || Ascii.EqualsIgnoreCase(named.Name, name))))
             {
                 return named.Row;
             }

@@ -94,7 +94,8 @@ internal static class ConnectionRows
                     Categories = AclCategories.Connection,
                     Routing = Route.LiveShards(MergeBy.OneSucceeds),
                     Summary = "Closes connections chosen by address or by filters.",
-                    Syntax = "filter(ip:port>2.8.12|new-format([ID=client-id.int^2.8.12]|[TYPE=normal_master_slave_pubsub(normal!NORMAL|master!MASTER^3.2.0|slave!SLAVE|replica!REPLICA^5.0.0|pubsub!PUBSUB)^2.8.12]|[USER=username]|[ADDR=ip:port]|[LADDR=ip:port^6.2.0]|[SKIPME=yes/no]|"
+                    Syntax = "filter(ip:port>2.8.12|new-format([ID=client-id.int^2.8.12]|[TYPE=normal_master_slave_pubsub(normal!NORMAL|master!MASTER^3.2.0|"
+                        + "slave!SLAVE|replica!REPLICA^5.0.0|pubsub!PUBSUB)^2.8.12]|[USER=username]|[ADDR=ip:port]|[LADDR=ip:port^6.2.0]|[SKIPME=yes/no]|"
                         + MoreFilters.Replace(' ', '|') + ")+)",
                     Complexity = "O(N)",
                 },
@@ -104,7 +105,8 @@ internal static class ConnectionRows
                     Routing = Route.LiveShards(MergeBy.Clients),
                     Summary = "Describes the open connections.",
                     Tips = "nondeterministic_output",
-                    Syntax = "[TYPE=normal_master_replica_pubsub(normal!NORMAL|master!MASTER|replica!REPLICA|pubsub!PUBSUB)^5.0.0] [ID=id{client-id.int+}^6.2.0]"
+                    Syntax =
+                        "[TYPE=normal_master_replica_pubsub(normal!NORMAL|master!MASTER|replica!REPLICA|pubsub!PUBSUB)^5.0.0] [ID=id{client-id.int+}^6.2.0]"
                         + " [USER=username] [ADDR=ip:port] [LADDR=ip:port] [SKIPME=yes/no] " + MoreFilters,
                     Complexity = "O(N)",
                 },
@@ -148,7 +150,8 @@ internal static class ConnectionRows
                     Syntax = "on_off_skip(on!ON|off!OFF|skip!SKIP)",
                     Complexity = "O(1)",
                 },
-                new("routed", -3, "7.4.0", NoScript | Loading | Stale | Fast | NoAuth | AllowBusy | NeverQueued | SubscribedContext | SkipMonitor | SkipSlowlog, RoutedClientCommand.Run)
+                new("routed", -3, "7.4.0", NoScript | Loading | Stale | Fast | NoAuth | AllowBusy | NeverQueued | SubscribedContext | SkipMonitor | SkipSlowlog,
+                    RoutedClientCommand.Run)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.Router(RouterAction.Internal),

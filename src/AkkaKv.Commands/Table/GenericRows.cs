@@ -101,7 +101,8 @@ internal static class GenericRows
             Routing = Route.ByKeys,
             Summary = "Moves keys to another server.",
             Tips = "nondeterministic_output",
-            Syntax = "host port.int key_or_empty_string(key.key|empty_string!) destination-db.int timeout.int [copy!COPY^3.0.0] [replace!REPLACE^3.0.0] [authentication([AUTH=password^4.0.7]|[AUTH2=username_password{username password}^6.0.0])] [KEYS=key.key1^3.0.6+]",
+            Syntax = "host port.int key_or_empty_string(key.key|empty_string!) destination-db.int timeout.int [copy!COPY^3.0.0] [replace!REPLACE^3.0.0] "
+                + "[authentication([AUTH=password^4.0.7]|[AUTH2=username_password{username password}^6.0.0])] [KEYS=key.key1^3.0.6+]",
             Complexity = "O(N)",
         },
         new("move", 3, "1.0.0", Write | Fast, RenameAndCopyCommands.Move)
@@ -277,7 +278,8 @@ internal static class GenericRows
             ],
             Routing = Route.ByKeys,
             Summary = "Sorts a list, set or sorted set, or stores the sorted items.",
-            Syntax = "key.key [BY=pattern.pattern1] [LIMIT=offset_count{offset.int count.int}] [GET=pattern.pattern1++] [order(asc!ASC|desc!DESC)] [sorting!ALPHA] [STORE=destination.key2]",
+            Syntax = "key.key [BY=pattern.pattern1] [LIMIT=offset_count{offset.int count.int}] [GET=pattern.pattern1++] [order(asc!ASC|desc!DESC)] "
+                + "[sorting!ALPHA] [STORE=destination.key2]",
             Complexity = "O(N+M*log(M))",
         },
         new("sort_ro", -2, "7.0.0", ReadOnly | MovableKeys, SortCommands.SortReadOnly)
@@ -290,7 +292,8 @@ internal static class GenericRows
             ],
             Routing = Route.ByKeys,
             Summary = "Sorts a list, set or sorted set.",
-            Syntax = "key.key [BY=pattern.pattern1] [LIMIT=offset_count{offset.int count.int}] [GET=pattern.pattern1++] [order(asc!ASC|desc!DESC)] [sorting!ALPHA]",
+            Syntax =
+                "key.key [BY=pattern.pattern1] [LIMIT=offset_count{offset.int count.int}] [GET=pattern.pattern1++] [order(asc!ASC|desc!DESC)] [sorting!ALPHA]",
             Complexity = "O(N+M*log(M))",
         },
         new("touch", -2, "3.2.1", ReadOnly | Fast, ExistenceCommands.Touch)

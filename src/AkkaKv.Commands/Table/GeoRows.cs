@@ -55,7 +55,8 @@ internal static class GeoRows
             ],
             Routing = Route.ByKeys,
             Summary = "Finds members around a position, or stores them.",
-            Syntax = "key.key longitude.double latitude.double radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] [count{COUNT=count.int [any!ANY^6.2.0]}] [order(asc!ASC|desc!DESC)] [STORE=key.key1] [STOREDIST=key.key2]",
+            Syntax = "key.key longitude.double latitude.double radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] "
+                + "[withhash!WITHHASH] [count{COUNT=count.int [any!ANY^6.2.0]}] [order(asc!ASC|desc!DESC)] [STORE=key.key1] [STOREDIST=key.key2]",
             Complexity = "O(N+log(M))",
             Deprecated = ("6.2.0", "GEOSEARCH, GEOSEARCHSTORE, BYRADIUS"),
         },
@@ -65,7 +66,8 @@ internal static class GeoRows
             Keys = [KeySpec.Range("RO access", 1)],
             Routing = Route.ByKeys,
             Summary = "Finds members around a position.",
-            Syntax = "key.key longitude.double latitude.double radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] [count{COUNT=count.int [any!ANY^6.2.0]}] [order(asc!ASC|desc!DESC)]",
+            Syntax = "key.key longitude.double latitude.double radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] "
+                + "[withhash!WITHHASH] [count{COUNT=count.int [any!ANY^6.2.0]}] [order(asc!ASC|desc!DESC)]",
             Complexity = "O(N+log(M))",
             Deprecated = ("6.2.0", "GEOSEARCH, BYRADIUS"),
         },
@@ -80,7 +82,8 @@ internal static class GeoRows
             ],
             Routing = Route.ByKeys,
             Summary = "Finds members around another member, or stores them.",
-            Syntax = "key.key member radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] [count{COUNT=count.int [any!ANY]}] [order(asc!ASC|desc!DESC)] [STORE=key.key1] [STOREDIST=key.key2]",
+            Syntax = "key.key member radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] "
+                + "[count{COUNT=count.int [any!ANY]}] [order(asc!ASC|desc!DESC)] [STORE=key.key1] [STOREDIST=key.key2]",
             Complexity = "O(N+log(M))",
             Deprecated = ("6.2.0", "GEOSEARCH, GEOSEARCHSTORE, BYRADIUS, FROMMEMBER"),
         },
@@ -90,7 +93,8 @@ internal static class GeoRows
             Keys = [KeySpec.Range("RO access", 1)],
             Routing = Route.ByKeys,
             Summary = "Finds members around another member.",
-            Syntax = "key.key member radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] [count{COUNT=count.int [any!ANY]}] [order(asc!ASC|desc!DESC)]",
+            Syntax = "key.key member radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] "
+                + "[count{COUNT=count.int [any!ANY]}] [order(asc!ASC|desc!DESC)]",
             Complexity = "O(N+log(M))",
             Deprecated = ("6.2.0", "GEOSEARCH, BYRADIUS, FROMMEMBER"),
         },
@@ -100,7 +104,11 @@ internal static class GeoRows
             Keys = [KeySpec.Range("RO access", 1)],
             Routing = Route.ByKeys,
             Summary = "Finds members inside a circle, box or polygon.",
-            Syntax = "key.key [from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double})] by(circle{BYRADIUS=radius.double unit(m!M|km!KM|ft!FT|mi!MI)}|box{BYBOX=width.double height.double unit(m!M|km!KM|ft!FT|mi!MI)}|polygon{BYPOLYGON=num_vertices.int vertices{longitude.double latitude.double}+}^9.0.0) [order(asc!ASC|desc!DESC)] [count{COUNT=count.int [any!ANY]}] [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH]",
+            Syntax =
+                "key.key [from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double})] by(circle{BYRADIUS=radius.double "
+                    + "unit(m!M|km!KM|ft!FT|mi!MI)}|box{BYBOX=width.double height.double unit(m!M|km!KM|ft!FT|mi!MI)}|polygon{BYPOLYGON=num_vertices.int "
+                    + "vertices{longitude.double latitude.double}+}^9.0.0) [order(asc!ASC|desc!DESC)] [count{COUNT=count.int [any!ANY]}] [withcoord!WITHCOORD] "
+                    + "[withdist!WITHDIST] [withhash!WITHHASH]",
             Complexity = "O(N+log(M))",
         },
         new("geosearchstore", -8, "6.2.0", Write | DenyOom, GeoSearchCommands.SearchStore)
@@ -113,7 +121,11 @@ internal static class GeoRows
             ],
             Routing = Route.ByKeys,
             Summary = "Stores the members found inside a circle, box or polygon.",
-            Syntax = "destination.key source.key1 [from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double})] by(circle{BYRADIUS=radius.double unit(m!M|km!KM|ft!FT|mi!MI)}|box{BYBOX=width.double height.double unit(m!M|km!KM|ft!FT|mi!MI)}|polygon{BYPOLYGON=num_vertices.int vertices{longitude.double latitude.double}+}^9.0.0) [order(asc!ASC|desc!DESC)] [count{COUNT=count.int [any!ANY]}] [storedist!STOREDIST]",
+            Syntax =
+                "destination.key source.key1 [from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double})] "
+                    + "by(circle{BYRADIUS=radius.double unit(m!M|km!KM|ft!FT|mi!MI)}|box{BYBOX=width.double height.double "
+                    + "unit(m!M|km!KM|ft!FT|mi!MI)}|polygon{BYPOLYGON=num_vertices.int vertices{longitude.double latitude.double}+}^9.0.0) "
+                    + "[order(asc!ASC|desc!DESC)] [count{COUNT=count.int [any!ANY]}] [storedist!STOREDIST]",
             Complexity = "O(N+log(M))",
         },
     ];

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>Finds the keys for COMMAND GETKEYS, whose request is not executed and may be malformed. If a key specification does not fit, Redis falls back to parsing the key count like C's atoi, so <c>SINTERCARD 1.5 a</c> has one key.</summary>
+/// <summary>
+/// Finds the keys for COMMAND GETKEYS, whose request is not executed and may be malformed. If a key specification does not fit, Redis falls back to parsing the
+/// key count like C's atoi, so <c>SINTERCARD 1.5 a</c> has one key.
+/// </summary>
 internal static class GetKeysExtraction
 {
     /// <summary>The specification for keys whose access flags are unknown.</summary>
@@ -12,7 +15,8 @@ internal static class GetKeysExtraction
     public static void Find(CommandRow row, in Arguments request, List<(int Position, KeySpec Spec)> keys)
     {
         int arguments = request.Count;
-        if (KeyExtraction.TryFind(row, request, keys) && !HasEmptyCount(row, request) && !row.Keys.Any(spec => spec.Begin is KeyStartAtPosition index && index.Position >= arguments))
+        if (KeyExtraction.TryFind(row, request, keys) && !HasEmptyCount(row, request)
+            && !row.Keys.Any(spec => spec.Begin is KeyStartAtPosition index && index.Position >= arguments))
         {
             return;
         }

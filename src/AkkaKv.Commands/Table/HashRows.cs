@@ -90,7 +90,8 @@ internal static class HashRows
             Keys = [KeySpec.Range("RW access update", 1)],
             Routing = Route.ByKeys,
             Summary = "Returns the values of fields and changes their expiry.",
-            Syntax = "key.key [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)] FIELDS=fields{numfields.int field+}",
+            Syntax = "key.key [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)] "
+                + "FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
         },
         new("hincrby", 4, "2.0.0", Write | DenyOom | Fast, FieldCounterCommands.Increment)
@@ -232,7 +233,8 @@ internal static class HashRows
             Keys = [KeySpec.Range("RW update", 1)],
             Routing = Route.ByKeys,
             Summary = "Sets fields, with conditions and expiry.",
-            Syntax = "key.key [key-condition(nx!NX|xx!XX)^9.0.0] [condition(fnx!FNX|fxx!FXX)] [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|keepttl!KEEPTTL)] FIELDS=fields{numfields.int data{field value}+}",
+            Syntax = "key.key [key-condition(nx!NX|xx!XX)^9.0.0] [condition(fnx!FNX|fxx!FXX)] [expiration(EX=seconds.int|PX=milliseconds.int|"
+                + "EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|keepttl!KEEPTTL)] FIELDS=fields{numfields.int data{field value}+}",
             Complexity = "O(N)",
         },
         new("hsetnx", 4, "2.0.0", Write | DenyOom | Fast, FieldWriteCommands.SetIfAbsent)

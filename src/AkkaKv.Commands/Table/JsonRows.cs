@@ -3,7 +3,10 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on JSON documents. In their complexities M is the number of matches or the size of the new value, N the size of the document, and K the number of keys.</summary>
+/// <summary>
+/// The commands on JSON documents. In their complexities M is the number of matches or the size of the new value, N the size of the document, and K the number
+/// of keys.
+/// </summary>
 internal static class JsonRows
 {
     public static readonly CommandRow[] Rows =

@@ -9,8 +9,8 @@ namespace AkkaKv.Commands.Table;
 public static class KeyExtraction
 {
     /// <summary>
-    /// Adds the positions of the keys in <paramref name="request"/>, with the specification that found each. False when a specification does not fit the request, so
-    /// that it is not a valid command.
+    /// Adds the positions of the keys in <paramref name="request"/>, with the specification that found each. False when a specification does not fit the
+    /// request, so that it is not a valid command.
     /// </summary>
     /// <param name="row">The command.</param>
     /// <param name="request">The request.</param>

@@ -1,9 +1,14 @@
 namespace AkkaKv.Commands.Table;
 
-/// <summary>Locates some of a command's keys and says how they are accessed: first find the starting argument position, then the keys from there. Modelled on Redis 7.0's <c>key specifications</c>.</summary>
+/// <summary>
+/// Locates some of a command's keys and says how they are accessed: first find the starting argument position, then the keys from there. Modelled on Redis
+/// 7.0's <c>key specifications</c>.
+/// </summary>
 public sealed record KeySpec
 {
-    /// <summary>How the keys are used, as COMMAND INFO names it: RO, RW, OW or RM, then access, update, insert, delete, not_key, incomplete, variable_flags.</summary>
+    /// <summary>
+    /// How the keys are used, as COMMAND INFO names it: RO, RW, OW or RM, then access, update, insert, delete, not_key, incomplete, variable_flags.
+    /// </summary>
     public required string Flags { get; init; }
 
     /// <summary>An explanation for readers; empty for most.</summary>
@@ -23,7 +28,9 @@ public sealed record KeySpec
     public static KeySpec Counted(string flags, int first, int numberIndex, int firstKey, int step) =>
         new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new KeyCount(numberIndex, firstKey, step) };
 
-    /// <summary>Keys that follow <paramref name="keyword"/>, which is searched for from position <paramref name="startFrom"/> (negative: from the end).</summary>
+    /// <summary>
+    /// Keys that follow <paramref name="keyword"/>, which is searched for from position <paramref name="startFrom"/> (negative: from the end).
+    /// </summary>
     public static KeySpec After(string flags, string keyword, int startFrom, int last = 0, int step = 1, int limit = 0) =>
         new() { Flags = flags, Begin = new KeyStartAfterKeyword(keyword, startFrom), Find = new KeyRange(last, step, limit) };
 }
@@ -43,10 +50,16 @@ public sealed record KeyStartUnknown : KeyStartSearch;
 /// <summary>How to find a command's keys from their starting position.</summary>
 public abstract record KeyFinder;
 
-/// <summary>Every <paramref name="Step"/>th argument up to <paramref name="Last"/>, which is relative to the starting position, or to the end if negative. If <paramref name="Last"/> is -1 and <paramref name="Limit"/> is above 1, only that fraction of the remaining arguments.</summary>
+/// <summary>
+/// Every <paramref name="Step"/>th argument up to <paramref name="Last"/>, which is relative to the starting position, or to the end if negative. If
+/// <paramref name="Last"/> is -1 and <paramref name="Limit"/> is above 1, only that fraction of the remaining arguments.
+/// </summary>
 public sealed record KeyRange(int Last, int Step, int Limit) : KeyFinder;
 
-/// <summary>The argument at <paramref name="NumberIndex"/> gives the key count, and the first key is at <paramref name="FirstKey"/>. Both are relative to the starting position.</summary>
+/// <summary>
+/// The argument at <paramref name="NumberIndex"/> gives the key count, and the first key is at <paramref name="FirstKey"/>. Both are relative to the starting
+/// position.
+/// </summary>
 public sealed record KeyCount(int NumberIndex, int FirstKey, int Step) : KeyFinder;
 
 /// <summary>Only the command's handler can find the keys.</summary>

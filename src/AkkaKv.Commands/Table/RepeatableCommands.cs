@@ -8,7 +8,10 @@ public static class RepeatableCommands
     /// <summary>Whether the command may be repeated whatever its options are.</summary>
     public static bool Has(CommandRow command) => command.Has(CommandFlags.ReadOnly) || command.RepeatRule == RepeatRule.Always;
 
-    /// <summary>A request's effects on data. EXEC has none itself. A blocking pop (BLPOP) counts as having none: an error would not tell the client what it had taken either, so retrying loses nothing more.</summary>
+    /// <summary>
+    /// A request's effects on data. EXEC has none itself. A blocking pop (BLPOP) counts as having none: an error would not tell the client what it had taken
+    /// either, so retrying loses nothing more.
+    /// </summary>
     internal static RequestEffects EffectsOf(CommandRow command, in Arguments request, bool isInTransaction)
     {
         if (command.Has(CommandFlags.ReadOnly))
@@ -16,7 +19,8 @@ public static class RepeatableCommands
             return RequestEffects.Reads;
         }
 
-        bool writes = command.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) && (isInTransaction || !command.Has(CommandFlags.Blocking));
+        bool writes = command.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript)
+            && (isInTransaction || !command.Has(CommandFlags.Blocking));
         return writes ? command.RepeatRule.EffectsOf(request) : RequestEffects.None;
     }
 }

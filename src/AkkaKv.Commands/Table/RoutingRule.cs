@@ -166,7 +166,9 @@ public sealed record RoutingRule(RouteTo To, MergeBy Merge = MergeBy.First)
     /// <summary>Whether a command for several shards changes something there.</summary>
     public bool Changes { get; init; }
 
-    /// <summary>Called before a write is split. If it finds a malformed key, only that key's part is sent, so the client gets the error and no shard changes.</summary>
+    /// <summary>
+    /// Called before a write is split. If it finds a malformed key, only that key's part is sent, so the client gets the error and no shard changes.
+    /// </summary>
     public MalformedKeyFinder? FindMalformedKey { get; init; }
 
     /// <summary>The error text for a refused command.</summary>
@@ -189,7 +191,10 @@ internal static class Route
 
     public static RoutingRule WrittenShards { get; } = new(RouteTo.WrittenShards, MergeBy.Minimum);
 
-    public static RoutingRule OneServerOnly { get; } = new(RouteTo.Refused) { Reason = "This command is for one server; a router of several shards does not pass it on" };
+    public static RoutingRule OneServerOnly { get; } = new(RouteTo.Refused)
+    {
+        Reason = "This command is for one server; a router of several shards does not pass it on",
+    };
 
     public static RoutingRule Query { get; } = new(RouteTo.Query);
 

@@ -78,7 +78,8 @@ internal static class ServerProfilingRows
                     Routing = Route.ChangeAll,
                     Summary = "Begins a new collection.",
                     Tips = "request_policy:special",
-                    Syntax = "METRICS=metrics{count.int [cpu!CPU] [net!NET]} [COUNT=k.int] [DURATION=seconds.int] [SAMPLE=ratio.int] [SLOTS=slots{count.int slot.int+}]",
+                    Syntax = "METRICS=metrics{count.int [cpu!CPU] [net!NET]} [COUNT=k.int] [DURATION=seconds.int] [SAMPLE=ratio.int] [SLOTS=slots{count.int "
+                        + "slot.int+}]",
                     Complexity = "O(1)",
                 },
                 new("stop", 2, "8.6.0", Admin | NoScript, HotKeysCommands.Stop)

@@ -57,7 +57,8 @@ internal static class ServerRows
         {
             Routing = Route.OneServerOnly,
             Summary = "Ends the server.",
-            Syntax = "[nosave_save(nosave!NOSAVE|save!SAVE)] [now!NOW^7.0.0] [force!FORCE^7.0.0] [abort!ABORT^7.0.0] [safe!SAFE^9.0.0] [failover!FAILOVER^9.0.0]",
+            Syntax =
+                "[nosave_save(nosave!NOSAVE|save!SAVE)] [now!NOW^7.0.0] [force!FORCE^7.0.0] [abort!ABORT^7.0.0] [safe!SAFE^9.0.0] [failover!FAILOVER^9.0.0]",
             Complexity = "O(N)",
         },
         new("swapdb", 3, "4.0.0", Write | Fast, DataSetCommands.SwapDatabases)

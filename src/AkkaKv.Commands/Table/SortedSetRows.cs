@@ -42,7 +42,8 @@ internal static class SortedSetRows
             Keys = [KeySpec.Range("RW update", 1)],
             Routing = Route.ByKeys,
             Summary = "Adds members with scores, or changes scores.",
-            Syntax = "key.key [condition(nx!NX|xx!XX)^3.0.2] [comparison(gt!GT|lt!LT)^6.2.0] [change!CH^3.0.2] [increment!INCR^3.0.2] score_member{score.double member}+",
+            Syntax = "key.key [condition(nx!NX|xx!XX)^3.0.2] [comparison(gt!GT|lt!LT)^6.2.0] [change!CH^3.0.2] [increment!INCR^3.0.2] "
+                + "score_member{score.double member}+",
             Complexity = "O(log(N))",
         },
         new("zcard", 2, "1.2.0", ReadOnly | Fast, LookupCommands.Cardinality)
@@ -189,7 +190,8 @@ internal static class SortedSetRows
             Keys = [KeySpec.Range("RO access", 1)],
             Routing = Route.ByKeys,
             Summary = "Returns members by rank, score or name.",
-            Syntax = "key.key start stop [sortby(byscore!BYSCORE|bylex!BYLEX)^6.2.0] [rev!REV^6.2.0] [LIMIT=offset_count{offset.int count.int}^6.2.0] [withscores!WITHSCORES]",
+            Syntax = "key.key start stop [sortby(byscore!BYSCORE|bylex!BYLEX)^6.2.0] [rev!REV^6.2.0] [LIMIT=offset_count{offset.int count.int}^6.2.0] "
+                + "[withscores!WITHSCORES]",
             Complexity = "O(log(N)+M)",
         },
         new("zrangebylex", -4, "2.8.9", ReadOnly, RangeCommands.RangeByMember)

@@ -34,7 +34,10 @@ internal static class StreamRows
             Routing = Route.ByKeys,
             Summary = "Appends an entry to a stream.",
             Tips = "nondeterministic_output",
-            Syntax = "key.key [nomkstream!NOMKSTREAM^6.2.0] [condition(keepref!KEEPREF|delref!DELREF|acked!ACKED)^8.2.0] [idmp(IDMPAUTO=pid|IDMP=idmp{pid iid})^8.6.0] [trim{strategy(maxlen!MAXLEN|minid!MINID^6.2.0) [operator(equal!=|approximately!~)] threshold [LIMIT=count.int^6.2.0]}] id_or_auto(auto_id!*|id) field_value{field value}+",
+            Syntax =
+                "key.key [nomkstream!NOMKSTREAM^6.2.0] [condition(keepref!KEEPREF|delref!DELREF|acked!ACKED)^8.2.0] [idmp(IDMPAUTO=pid|IDMP=idmp{pid "
+                    + "iid})^8.6.0] [trim{strategy(maxlen!MAXLEN|minid!MINID^6.2.0) [operator(equal!=|approximately!~)] threshold [LIMIT=count.int^6.2.0]}] "
+                    + "id_or_auto(auto_id!*|id) field_value{field value}+",
             Complexity = "O(1)",
         },
         new("xautoclaim", -6, "6.2.0", Write | Fast, ClaimCommands.ClaimNext)
@@ -63,7 +66,8 @@ internal static class StreamRows
             Routing = Route.ByKeys,
             Summary = "Takes over pending entries.",
             Tips = "nondeterministic_output",
-            Syntax = "key.key group consumer min-idle-time id+ [IDLE=ms.int] [TIME=unix-time-milliseconds.time] [RETRYCOUNT=count.int] [force!FORCE] [justid!JUSTID] [LASTID=id]",
+            Syntax = "key.key group consumer min-idle-time id+ [IDLE=ms.int] [TIME=unix-time-milliseconds.time] [RETRYCOUNT=count.int] [force!FORCE] "
+                + "[justid!JUSTID] [LASTID=id]",
             Complexity = "O(log N)",
         },
         new("xdel", -3, "5.0.0", Write | Fast, StreamWriteCommands.Delete)
@@ -248,7 +252,8 @@ internal static class StreamRows
             Keys = [KeySpec.After("RO access", "STREAMS", 4, last: -1, limit: 2)],
             Routing = Route.ByKeys,
             Summary = "Returns new or pending entries for a consumer of a group, optionally waiting.",
-            Syntax = "GROUP=group_consumer{group consumer} [COUNT=count.int] [BLOCK=milliseconds.int] [CLAIM=min-idle-time.int^8.4.0] [noack!NOACK] STREAMS=streams{key.key+ id+}",
+            Syntax = "GROUP=group_consumer{group consumer} [COUNT=count.int] [BLOCK=milliseconds.int] [CLAIM=min-idle-time.int^8.4.0] [noack!NOACK] "
+                + "STREAMS=streams{key.key+ id+}",
             Complexity = "O(M)",
         },
         new("xrevrange", -4, "5.0.0", ReadOnly, RangeCommands.ReverseRange)
@@ -276,7 +281,8 @@ internal static class StreamRows
             Routing = Route.ByKeys,
             Summary = "Removes old entries.",
             Tips = "nondeterministic_output",
-            Syntax = "key.key trim{strategy(maxlen!MAXLEN|minid!MINID^6.2.0) [operator(equal!=|approximately!~)] threshold [LIMIT=count.int^6.2.0] [condition(keepref!KEEPREF|delref!DELREF|acked!ACKED)^8.2.0]}",
+            Syntax = "key.key trim{strategy(maxlen!MAXLEN|minid!MINID^6.2.0) [operator(equal!=|approximately!~)] threshold [LIMIT=count.int^6.2.0] "
+                + "[condition(keepref!KEEPREF|delref!DELREF|acked!ACKED)^8.2.0]}",
             Complexity = "O(N)",
         },
     ];

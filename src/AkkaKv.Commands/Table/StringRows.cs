@@ -141,7 +141,8 @@ internal static class StringRows
             Keys = [KeySpec.Range("RW access update", 1)],
             Routing = Route.ByKeys,
             Summary = "Adds to a number within bounds, and changes its expiry.",
-            Syntax = "key.key [increment(BYFLOAT=float.double|BYINT=integer.int)] [saturate!SATURATE] [LBOUND=lowerbound] [UBOUND=upperbound] [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)] [enx!ENX]",
+            Syntax = "key.key [increment(BYFLOAT=float.double|BYINT=integer.int)] [saturate!SATURATE] [LBOUND=lowerbound] [UBOUND=upperbound] "
+                + "[expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)] [enx!ENX]",
             Complexity = "O(1)",
         },
         new("lcs", -3, "7.0.0", ReadOnly, LcsCommand.Run)
@@ -180,7 +181,8 @@ internal static class StringRows
             Routing = Route.Split(MergeBy.First),
             Summary = "Sets several strings at once, with a condition and a common expiry.",
             Tips = "request_policy:multi_shard response_policy:all_succeeded",
-            Syntax = "numkeys.int data{key.key value}+ [condition(nx!NX|xx!XX)] [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|keepttl!KEEPTTL)]",
+            Syntax = "numkeys.int data{key.key value}+ [condition(nx!NX|xx!XX)] "
+                + "[expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|keepttl!KEEPTTL)]",
             Complexity = "O(N)",
         },
         new("msetnx", -3, "1.0.1", Write | DenyOom, MultiSetCommands.MultiSetIfAbsent)
@@ -208,7 +210,10 @@ internal static class StringRows
             Keys = [new KeySpec { Flags = "RW access update variable_flags", Begin = new KeyStartAtPosition(1), Find = new KeyRange(0, 1, 0) }],
             Routing = Route.ByKeys,
             Summary = "Sets the string at a key, with conditions and expiry.",
-            Syntax = "key.key value [condition(nx!NX|xx!XX|IFEQ=ifeq-value^8.4.0|IFNE=ifne-value^8.4.0|IFDEQ=ifdeq-digest^8.4.0|IFDNE=ifdne-digest^8.4.0)^2.6.12] [get!GET^6.2.0] [expiration(EX=seconds.int^2.6.12|PX=milliseconds.int^2.6.12|EXAT=unix-time-seconds.time^6.2.0|PXAT=unix-time-milliseconds.time^6.2.0|keepttl!KEEPTTL^6.0.0)]",
+            Syntax =
+                "key.key value [condition(nx!NX|xx!XX|IFEQ=ifeq-value^8.4.0|IFNE=ifne-value^8.4.0|IFDEQ=ifdeq-digest^8.4.0|IFDNE=ifdne-digest^8.4.0)^2.6.12] "
+                    + "[get!GET^6.2.0] [expiration(EX=seconds.int^2.6.12|PX=milliseconds.int^2.6.12|EXAT=unix-time-seconds.time^6.2.0|"
+                    + "PXAT=unix-time-milliseconds.time^6.2.0|keepttl!KEEPTTL^6.0.0)]",
             Complexity = "O(1)",
         },
         new("setex", 4, "2.0.0", Write | DenyOom, SetCommands.SetWithSeconds)

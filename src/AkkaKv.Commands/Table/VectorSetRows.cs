@@ -124,7 +124,8 @@ internal static class VectorSetRows
             Routing = Route.ByKeys,
             Summary = "Returns the elements that are most similar to a vector or to an element.",
             Syntax = "key.key format(ele!ELE|fp32!FP32|values!VALUES) vector_or_element [withscores!WITHSCORES] [withattribs!WITHATTRIBS] [COUNT=count.int]"
-                + " [EPSILON=max_distance.double] [EF=search-exploration-factor.int] [FILTER=expression] [FILTER-EF=max-filtering-effort.int] [truth!TRUTH] [nothread!NOTHREAD]",
+                + " [EPSILON=max_distance.double] [EF=search-exploration-factor.int] [FILTER=expression] [FILTER-EF=max-filtering-effort.int] [truth!TRUTH] "
+                + "[nothread!NOTHREAD]",
             Complexity = "O(log N)",
         },
     ];

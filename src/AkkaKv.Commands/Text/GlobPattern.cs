@@ -1,6 +1,10 @@
 namespace AkkaKv.Commands.Text;
 
-/// <summary>Redis's glob patterns (KEYS, SCAN MATCH, PSUBSCRIBE, CONFIG GET, ACL): <c>*</c> any run, <c>?</c> any one byte, <c>[abc]</c>, <c>[^abc]</c> and <c>[a-z]</c> one byte of a set, <c>\x</c> the byte x itself. Matches bytes, not characters, and allocates nothing. Time is bounded by pattern length times text length: only the last star backtracks, because it can absorb anything that an earlier star could.</summary>
+/// <summary>
+/// Redis's glob patterns (KEYS, SCAN MATCH, PSUBSCRIBE, CONFIG GET, ACL): <c>*</c> any run, <c>?</c> any one byte, <c>[abc]</c>, <c>[^abc]</c> and <c>[a-z]</c>
+/// one byte of a set, <c>\x</c> the byte x itself. Matches bytes, not characters, and allocates nothing. Time is bounded by pattern length times text length:
+/// only the last star backtracks, because it can absorb anything that an earlier star could.
+/// </summary>
 public static class GlobPattern
 {
     /// <summary>Whether the whole <paramref name="text"/> matches <paramref name="pattern"/>. Case folding is ASCII only.</summary>

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Tracking;
 
-/// <summary>Sends the invalidation messages of client-side caching: as pushes in RESP3, or in RESP2 on the channel <c>__redis__:invalidate</c> to the redirect target, if it is subscribed.</summary>
+/// <summary>
+/// Sends the invalidation messages of client-side caching: as pushes in RESP3, or in RESP2 on the channel <c>__redis__:invalidate</c> to the redirect target,
+/// if it is subscribed.
+/// </summary>
 internal static class TrackingMessages
 {
     /// <summary>The channel of connections that speak RESP2.</summary>

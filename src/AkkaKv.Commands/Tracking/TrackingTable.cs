@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Tracking;
 
-/// <summary>Server-assisted client-side caching: tracks which connections may have cached which keys, and sends invalidations. As in Redis (tracking.c), keys are tracked by name, regardless of database.</summary>
+/// <summary>
+/// Server-assisted client-side caching: tracks which connections may have cached which keys, and sends invalidations. As in Redis (tracking.c), keys are
+/// tracked by name, regardless of database.
+/// </summary>
 public sealed class TrackingTable
 {
     // How many keys beyond tracking-table-max-keys are dropped per step. Each step scans the table from its start.

@@ -6,7 +6,10 @@ namespace AkkaKv.Configuration.State;
 /// <summary>Finds the owner of a directory, for the error message when it cannot be written.</summary>
 internal static class DirectoryOwner
 {
-    /// <summary>Explains why a directory, which may not exist yet, cannot be written: names the owner of the nearest existing one and, in a container, the user to run as.</summary>
+    /// <summary>
+    /// Explains why a directory, which may not exist yet, cannot be written: names the owner of the nearest existing one and, in a container, the user to run
+    /// as.
+    /// </summary>
     public static string ExplainDenial(IDisk disk, string directory)
     {
         string? found = Path.GetFullPath(directory);
@@ -20,7 +23,9 @@ internal static class DirectoryOwner
             return "access is denied";
         }
 
-        string remedy = Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true" ? $"; the service in the compose file needs user: \"{user}:{group}\"" : "";
+        string remedy = Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true"
+            ? $"; the service in the compose file needs user: \"{user}:{group}\""
+            : "";
         return $"{(found == Path.GetFullPath(directory) ? "it" : found)} belongs to {user}:{group}{remedy}";
     }
 
@@ -32,7 +37,9 @@ internal static class DirectoryOwner
         var status = new byte[size];
         try
         {
-            return GetStatus(currentDirectory, directory, 0, userAndGroup, status) == 0 ? (BitConverter.ToUInt32(status, userAt), BitConverter.ToUInt32(status, groupAt)) : null;
+            return GetStatus(currentDirectory, directory, 0, userAndGroup, status) == 0
+                ? (BitConverter.ToUInt32(status, userAt), BitConverter.ToUInt32(status, groupAt))
+                : null;
         }
         catch (EntryPointNotFoundException)
         {

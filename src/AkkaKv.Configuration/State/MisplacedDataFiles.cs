@@ -7,7 +7,10 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Configuration.State;
 
-/// <summary>Finds data files outside the node's own directory: a backup that was put directly into <c>data-dir</c>, where Redis would keep its files, or the files of another node. They are adopted if they cannot be meant for any other node, and otherwise logged.</summary>
+/// <summary>
+/// Finds data files outside the node's own directory: a backup that was put directly into <c>data-dir</c>, where Redis would keep its files, or the files of
+/// another node. They are adopted if they cannot be meant for any other node, and otherwise logged.
+/// </summary>
 internal static class MisplacedDataFiles
 {
     private const string Unfinished = ".copying";
@@ -103,7 +106,8 @@ internal static class MisplacedDataFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new NodeStartException($"akkakv.data-dir: {string.Join(", ", names)} in {from} cannot be copied to {to}, where this node keeps its files: {e.Message}", e);
+            throw new NodeStartException(
+                $"akkakv.data-dir: {string.Join(", ", names)} in {from} cannot be copied to {to}, where this node keeps its files: {e.Message}", e);
         }
     }
 }

@@ -7,7 +7,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
 
-/// <summary>A directory below <c>data-dir</c> with the files of one process. An unnamed process is identified by its address, which may change, so the directory records the last one.</summary>
+/// <summary>
+/// A directory below <c>data-dir</c> with the files of one process. An unnamed process is identified by its address, which may change, so the directory records
+/// the last one.
+/// </summary>
 /// <param name="Folder">Its name.</param>
 /// <param name="Address">HOST-PORT of the unnamed process that used it last; null: it belongs to the process that is named like the directory.</param>
 internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
@@ -22,7 +25,8 @@ internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
     {
         try
         {
-            return [.. disk.ListDirectories(dataDir).Where(hasFiles).Select(directory => Of(disk, directory)).OrderBy(home => home.Folder, StringComparer.Ordinal)];
+            return [.. disk.ListDirectories(dataDir).Where(hasFiles).Select(directory => Of(disk, directory))
+                .OrderBy(home => home.Folder, StringComparer.Ordinal)];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -40,11 +44,14 @@ internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
     {
         if (Of(disk, directory).Address != address)
         {
-            DurableFiles.Write(disk, Path.Combine(directory, FileName), JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, string> { ["format"] = "1", ["address"] = address }));
+            DurableFiles.Write(disk, Path.Combine(directory, FileName),
+                JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, string> { ["format"] = "1", ["address"] = address }));
         }
     }
 
-    /// <summary>Reads which process a directory belongs to. Without an address file, the directory's name is the process's name, or its address if it looks like one.</summary>
+    /// <summary>
+    /// Reads which process a directory belongs to. Without an address file, the directory's name is the process's name, or its address if it looks like one.
+    /// </summary>
     public static NodeDirectoryInfo Of(IDisk disk, string directory)
     {
         var folder = Path.GetFileName(directory);

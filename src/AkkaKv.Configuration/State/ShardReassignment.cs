@@ -7,7 +7,9 @@ namespace AkkaKv.Configuration.State;
 /// <summary>Writes a node's new shard or cluster to its files between two runs of the node, while no actor uses its directory.</summary>
 internal static class ShardReassignment
 {
-    /// <summary>Records the cluster or the shard for which the node has stopped, and returns their names for the log; null if it stopped for another reason.</summary>
+    /// <summary>
+    /// Records the cluster or the shard for which the node has stopped, and returns their names for the log; null if it stopped for another reason.
+    /// </summary>
     public static (string Node, string Shard)? Record(IDisk disk, NodeStopResult outcome, NodeSettings settings)
     {
         if (outcome.Membership is { } membership)
@@ -32,7 +34,10 @@ internal static class ShardReassignment
         return (settings.Name, change.Shard?.Name ?? "no shard");
     }
 
-    /// <summary>Moves the shard assignment that a node got at bootstrap into its <see cref="ShardAssignmentFile"/>; from then on the sentinels decide. Returns false if there is none.</summary>
+    /// <summary>
+    /// Moves the shard assignment that a node got at bootstrap into its <see cref="ShardAssignmentFile"/>; from then on the sentinels decide. Returns false if
+    /// there is none.
+    /// </summary>
     public static bool TakeFirstShard(IDisk disk, NodeSettings settings)
     {
         if (settings.Membership is not { InitialShard: { } place } member)
@@ -40,7 +45,8 @@ internal static class ShardReassignment
             return false;
         }
 
-        new ShardAssignmentFile(disk, settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => node.Address)]), settings.Values);
+        new ShardAssignmentFile(disk, settings.StateDirectory)
+            .Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => node.Address)]), settings.Values);
         (member with { InitialShard = null }).Write(disk, member.Path);
         return true;
     }

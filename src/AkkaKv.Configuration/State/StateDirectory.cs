@@ -36,7 +36,10 @@ internal sealed class StateDirectory : IDisposable
     /// <summary>Whether another process keeps its files in the same directory. If both save an RDB file of the same name, the last one wins.</summary>
     public bool IsShared => _lock is null;
 
-    /// <summary>Creates the directory if it is missing, checks that it is writable, fsyncs its contents and locks it until disposed. Returns null if another directory must be used by now; the configuration must then be read again, because a part of it is stored there.</summary>
+    /// <summary>
+    /// Creates the directory if it is missing, checks that it is writable, fsyncs its contents and locks it until disposed. Returns null if another directory
+    /// must be used by now; the configuration must then be read again, because a part of it is stored there.
+    /// </summary>
     /// <exception cref="NodeStartException">The directory cannot be created or written, or another process has locked it.</exception>
     public static StateDirectory? Open(Machine machine, NodeSettings settings)
     {
@@ -97,7 +100,8 @@ internal sealed class StateDirectory : IDisposable
         }
         catch (UnauthorizedAccessException)
         {
-            throw new NodeStartException($"akkakv.data-dir: {settings.StateDirectory} cannot be written: {DirectoryOwner.ExplainDenial(machine.Disk, settings.StateDirectory)}");
+            throw new NodeStartException(
+                $"akkakv.data-dir: {settings.StateDirectory} cannot be written: {DirectoryOwner.ExplainDenial(machine.Disk, settings.StateDirectory)}");
         }
         catch (IOException e) when (IsHeld(e))
         {
@@ -149,7 +153,9 @@ internal sealed class StateDirectory : IDisposable
         _lock?.Dispose();
     }
 
-    /// <summary>Several servers may be started from one directory, as with Redis when <c>dir</c> is not set. They conflict only if they use append-only files.</summary>
+    /// <summary>
+    /// Several servers may be started from one directory, as with Redis when <c>dir</c> is not set. They conflict only if they use append-only files.
+    /// </summary>
     private static IDiskFile? TakeUnlessShared(Machine machine, NodeSettings settings)
     {
         try

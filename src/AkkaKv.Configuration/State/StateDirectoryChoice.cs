@@ -4,7 +4,12 @@ using AkkaKv.Settings;
 namespace AkkaKv.Configuration.State;
 
 /// <summary>Which directory below <c>data-dir</c> a process keeps its files in.</summary>
-/// <remarks>A named process uses the directory of that name. An unnamed one is identified by its address, and must find its files when that changes: a container gets a new address at every start, and a port may be reconfigured. Several processes may share <c>data-dir</c>, and must never open each other's files. So a directory passes to another address only if it is the only candidate, no process has it open, and the process is not configured as a replica, whose master's data would replace the files.</remarks>
+/// <remarks>
+/// A named process uses the directory of that name. An unnamed one is identified by its address, and must find its files when that changes: a container gets a
+/// new address at every start, and a port may be reconfigured. Several processes may share <c>data-dir</c>, and must never open each other's files. So a
+/// directory passes to another address only if it is the only candidate, no process has it open, and the process is not configured as a replica, whose master's
+/// data would replace the files.
+/// </remarks>
 /// <param name="Folder">The directory's name.</param>
 /// <param name="Before">The address of the process that used it last, if that was another one.</param>
 internal sealed record StateDirectoryChoice(string Folder, string? Before = null)

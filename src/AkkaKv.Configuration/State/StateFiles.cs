@@ -33,6 +33,7 @@ internal static class StateFiles
 
     /// <summary>Whether a directory has data or state files of a process with the same roles.</summary>
     public static bool HasAny(IDisk disk, string directory, NodeSettings settings) =>
-        (settings.Has(RoleSet.Data) && (Data(disk, directory, settings).Count > 0 || disk.FileExists(Path.Combine(directory, "settings.json")) || disk.FileExists(Path.Combine(directory, ShardAssignmentFile.Name))))
+        (settings.Has(RoleSet.Data) && (Data(disk, directory, settings).Count > 0 || disk.FileExists(Path.Combine(directory, "settings.json"))
+            || disk.FileExists(Path.Combine(directory, ShardAssignmentFile.Name))))
         || (settings.Has(RoleSet.Sentinel) && disk.FileExists(Path.Combine(directory, "sentinel.json")));
 }

@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Keyspace.Expiry;
 
-/// <summary>A sorted set of the keys of hashes that have expiring fields, ordered by the next field expiry. It stores key names, not addresses, so moving a key's block does not affect it. Other hashes cost nothing here.</summary>
+/// <summary>
+/// A sorted set of the keys of hashes that have expiring fields, ordered by the next field expiry. It stores key names, not addresses, so moving a key's block
+/// does not affect it. Other hashes cost nothing here.
+/// </summary>
 internal sealed unsafe class ExpiringHashes : IDisposable
 {
     /// <summary>Later than any field expiry, and exactly representable as a score.</summary>

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Expiry;
 
-/// <summary>A 4-ary min-heap of all entries that have an expiry. Expired keys are found without sampling, and a key with a late expiry is added in constant time. Entries store their heap position, so changing or removing one needs no search. The heap is stored in pages, so growing it copies at most the first page.</summary>
+/// <summary>
+/// A 4-ary min-heap of all entries that have an expiry. Expired keys are found without sampling, and a key with a late expiry is added in constant time.
+/// Entries store their heap position, so changing or removing one needs no search. The heap is stored in pages, so growing it copies at most the first page.
+/// </summary>
 internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 {
     /// <summary>Bytes that each entry takes here.</summary>
@@ -89,7 +92,9 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         SiftDown(entry.ExpiryPosition, new Node { ExpireAtMs = long.MaxValue, Entry = entry });
     }
 
-    /// <summary>Looks at the next <paramref name="positions"/> entries and orders the deferred ones by their own time again. Returns false if none was deferred.</summary>
+    /// <summary>
+    /// Looks at the next <paramref name="positions"/> entries and orders the deferred ones by their own time again. Returns false if none was deferred.
+    /// </summary>
     public bool ResumeSome(int positions)
     {
         if (_deferredCount == 0)

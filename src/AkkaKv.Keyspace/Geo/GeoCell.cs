@@ -1,6 +1,9 @@
 namespace AkkaKv.Keyspace.Geo;
 
-/// <summary>A geohash cell: longitude and latitude are each halved <see cref="Step"/> times and their bits interleaved, with latitude in the lowest bit. At <see cref="MaxStep"/> the bits are a member's score, as in Redis.</summary>
+/// <summary>
+/// A geohash cell: longitude and latitude are each halved <see cref="Step"/> times and their bits interleaved, with latitude in the lowest bit. At
+/// <see cref="MaxStep"/> the bits are a member's score, as in Redis.
+/// </summary>
 /// <param name="Bits">The bits of both coordinates.</param>
 /// <param name="Step">How many bits of each; 0: no cell.</param>
 public readonly record struct GeoCell(ulong Bits, int Step)

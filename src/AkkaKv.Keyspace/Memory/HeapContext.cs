@@ -21,7 +21,10 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     /// <summary>See <see cref="Store.Offered"/>.</summary>
     public LargeValue? Offered { get; set; }
 
-    /// <summary>Disposes freed memory on another thread; if null, memory is returned at once. Unmapping 2 MB usually takes 0.1 ms, but it waits for a TLB shootdown, which took up to 14 ms when virtual processors were descheduled.</summary>
+    /// <summary>
+    /// Disposes freed memory on another thread; if null, memory is returned at once. Unmapping 2 MB usually takes 0.1 ms, but it waits for a TLB shootdown,
+    /// which took up to 14 ms when virtual processors were descheduled.
+    /// </summary>
     public Action<DetachedMemory>? FreesElsewhere => freesElsewhere;
 
     /// <summary>Returns an unused chunk to the system.</summary>

@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>The header of a block that is too large for a slab page. It links the large blocks of one heap, so that a heap can be freed without walking its keys. Callers hold the address of the bytes after the header.</summary>
+/// <summary>
+/// The header of a block that is too large for a slab page. It links the large blocks of one heap, so that a heap can be freed without walking its keys.
+/// Callers hold the address of the bytes after the header.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct LargeBlock
 {

@@ -2,7 +2,10 @@ using System.Numerics;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>Caches freed large blocks for reuse at about the same size. A fresh block costs a page fault for each system page, which in a virtual machine takes ten times as long as filling it. Unused blocks return to the system within seconds (<see cref="ReleaseSome"/>). Thread-safe.</summary>
+/// <summary>
+/// Caches freed large blocks for reuse at about the same size. A fresh block costs a page fault for each system page, which in a virtual machine takes ten
+/// times as long as filling it. Unused blocks return to the system within seconds (<see cref="ReleaseSome"/>). Thread-safe.
+/// </summary>
 internal sealed unsafe class LargeBlockCache(MemorySource source)
 {
     /// <summary>Smaller blocks are cached by malloc itself.</summary>
@@ -83,7 +86,9 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
         }
     }
 
-    /// <summary>Frees a block that is not cached. Its pages are released first, because malloc would keep them resident while a later block is in use.</summary>
+    /// <summary>
+    /// Frees a block that is not cached. Its pages are released first, because malloc would keep them resident while a later block is in use.
+    /// </summary>
     public void Discard(byte* block, nuint size)
     {
         if (size is >= SizeMin and < LargeBlock.MappedFrom)
@@ -99,7 +104,9 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
         source.Free(block);
     }
 
-    /// <summary>Releases an eighth of the bytes unused since the last call, largest blocks first. Call a few times a second. The thread pool does the freeing.</summary>
+    /// <summary>
+    /// Releases an eighth of the bytes unused since the last call, largest blocks first. Call a few times a second. The thread pool does the freeing.
+    /// </summary>
     public void ReleaseSome()
     {
         if (_bytes == 0)

@@ -4,7 +4,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>The native memory of one database: slab blocks for entries, pages for tables, and large blocks for the rest. It counts every allocated byte and can free everything without visiting it. Used by one thread at a time; it may move to another thread as a whole.</summary>
+/// <summary>
+/// The native memory of one database: slab blocks for entries, pages for tables, and large blocks for the rest. It counts every allocated byte and can free
+/// everything without visiting it. Used by one thread at a time; it may move to another thread as a whole.
+/// </summary>
 internal sealed unsafe class NativeHeap : IDisposable
 {
     /// <summary>Blocks of at least this capacity are slow to free, so another thread frees them if one is available.</summary>
@@ -46,7 +49,9 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>The access clock that a new entry gets.</summary>
     public uint NewEntryClock => _context.NewEntryClock;
 
-    /// <summary>The state shared with other heaps. It is replaced when the heap moves to another store or is detached for freeing; the heap's usage counts move with it.</summary>
+    /// <summary>
+    /// The state shared with other heaps. It is replaced when the heap moves to another store or is detached for freeing; the heap's usage counts move with it.
+    /// </summary>
     public HeapContext Context
     {
         get => _context;
@@ -140,7 +145,10 @@ internal sealed unsafe class NativeHeap : IDisposable
         return moved;
     }
 
-    /// <summary>Returns some free pages to the system: an eighth of those beyond a reserve for the next allocations, at most <paramref name="pagesMax"/>. With regular calls the process size follows usage, and a short dip costs little.</summary>
+    /// <summary>
+    /// Returns some free pages to the system: an eighth of those beyond a reserve for the next allocations, at most <paramref name="pagesMax"/>. With regular
+    /// calls the process size follows usage, and a short dip costs little.
+    /// </summary>
     public long ReleaseSomeIdle(long pagesMax)
     {
         const int reservePages = 16;
@@ -356,7 +364,10 @@ internal sealed unsafe class NativeHeap : IDisposable
         }
     }
 
-    /// <summary>Whether compaction should empty a page. If pages are more than half full on average, those below the average move their blocks to those above it. Otherwise every page that is not nearly full is moved once, which is cheaper than moving half of them several times.</summary>
+    /// <summary>
+    /// Whether compaction should empty a page. If pages are more than half full on average, those below the average move their blocks to those above it.
+    /// Otherwise every page that is not nearly full is moved once, which is cheaper than moving half of them several times.
+    /// </summary>
     private bool IsSparse(SlabPage* page, int sizeClass)
     {
         var isHalfFull = _usedBlocks[sizeClass] * 2 >= _pageCounts[sizeClass] * page->Capacity;

@@ -3,7 +3,11 @@ using System.Numerics;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>Allocates aligned 64 KB pages from 2 MB chunks of the operating system. Completely free chunks are unmapped, except one that avoids repeated mapping when usage hovers around a chunk boundary. Free pages in other chunks are released by <see cref="ReleaseIdle"/>: they stay mapped and read as zero on next use. Used by one thread; may move to another with its owner.</summary>
+/// <summary>
+/// Allocates aligned 64 KB pages from 2 MB chunks of the operating system. Completely free chunks are unmapped, except one that avoids repeated mapping when
+/// usage hovers around a chunk boundary. Free pages in other chunks are released by <see cref="ReleaseIdle"/>: they stay mapped and read as zero on next use.
+/// Used by one thread; may move to another with its owner.
+/// </summary>
 internal sealed unsafe class PagePool(HeapContext context) : IDisposable
 {
     /// <summary>Bytes of a page, and its alignment.</summary>

@@ -2,7 +2,10 @@ using System.Diagnostics;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>A heap's slab pages that have free blocks, grouped by size class into bands of fullness. New blocks come from the fullest page, so that sparse pages empty and return to the system. Blocks of a page in a band are only freed, never allocated, so the page only moves to lower bands.</summary>
+/// <summary>
+/// A heap's slab pages that have free blocks, grouped by size class into bands of fullness. New blocks come from the fullest page, so that sparse pages empty
+/// and return to the system. Blocks of a page in a band are only freed, never allocated, so the page only moves to lower bands.
+/// </summary>
 internal sealed unsafe class PartiallyFilledPages
 {
     /// <summary>Number of fullness bands in each size class.</summary>

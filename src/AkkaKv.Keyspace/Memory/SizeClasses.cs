@@ -1,6 +1,9 @@
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>The block sizes of slab pages. Steps are 4 bytes up to 128, 8 up to 256 and 16 up to 512, because most keys with their values are that small and waste adds up. Larger sizes are about a tenth apart and divide a page with little remainder.</summary>
+/// <summary>
+/// The block sizes of slab pages. Steps are 4 bytes up to 128, 8 up to 256 and 16 up to 512, because most keys with their values are that small and waste adds
+/// up. Larger sizes are about a tenth apart and divide a page with little remainder.
+/// </summary>
 /// <remarks>A request for a multiple of 8 bytes gets a block at a multiple of 8, so structs of pointers are aligned.</remarks>
 internal static class SizeClasses
 {

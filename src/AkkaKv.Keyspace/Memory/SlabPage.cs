@@ -4,7 +4,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>The header of a page that is divided into blocks of one size class. It is at the page's start, so masking a block's address finds it. Unused blocks are allocated from the front, so a new page is touched only as far as it is filled. Freed blocks form a list through their first eight bytes.</summary>
+/// <summary>
+/// The header of a page that is divided into blocks of one size class. It is at the page's start, so masking a block's address finds it. Unused blocks are
+/// allocated from the front, so a new page is touched only as far as it is filled. Freed blocks form a list through their first eight bytes.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct SlabPage
 {

@@ -7,7 +7,10 @@ namespace AkkaKv.Keyspace.Memory;
 /// Takes large aligned blocks from the operating system and gives them back. On Linux it maps them itself: malloc would keep
 /// freed blocks, and waste one alignment for each; elsewhere the runtime's aligned allocation does.
 /// </summary>
-/// <remarks>Huge pages are not requested: the first write to one stalled for 3 to 7 ms while a virtual machine's host found the memory, and collapsing a full chunk into one takes as long. They would make lookups among a million keys a fifth faster, which is a few percent of a request.</remarks>
+/// <remarks>
+/// Huge pages are not requested: the first write to one stalled for 3 to 7 ms while a virtual machine's host found the memory, and collapsing a full chunk into
+/// one takes as long. They would make lookups among a million keys a fifth faster, which is a few percent of a request.
+/// </remarks>
 internal sealed unsafe partial class SystemMemory : MemorySource
 {
     /// <summary>The only instance.</summary>

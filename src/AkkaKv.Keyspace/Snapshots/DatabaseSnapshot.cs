@@ -4,8 +4,16 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>One database's part of a snapshot. It is tied to the contents that the database had at the start: swapping databases does not affect it, and after a flush it keeps the contents until it is done.</summary>
-/// <remarks>Each entry has a byte of marks, one bit per snapshot, and the contents hold the byte that new entries get. An entry whose bit differs existed at the start and has not been visited. A writer hands such an entry to the snapshot before changing it; both that and the walk set the bit equal. After the walk all bits are equal, so the next snapshot starts by flipping the contents' bit without touching any entry. The walk works like SCAN, which misses no remaining entry; the mark filters out duplicates. Elements of large values have marks too, so such a value is walked in the same way instead of being copied whole.</remarks>
+/// <summary>
+/// One database's part of a snapshot. It is tied to the contents that the database had at the start: swapping databases does not affect it, and after a flush
+/// it keeps the contents until it is done.
+/// </summary>
+/// <remarks>
+/// Each entry has a byte of marks, one bit per snapshot, and the contents hold the byte that new entries get. An entry whose bit differs existed at the start
+/// and has not been visited. A writer hands such an entry to the snapshot before changing it; both that and the walk set the bit equal. After the walk all bits
+/// are equal, so the next snapshot starts by flipping the contents' bit without touching any entry. The walk works like SCAN, which misses no remaining entry;
+/// the mark filters out duplicates. Elements of large values have marks too, so such a value is walked in the same way instead of being copied whole.
+/// </remarks>
 internal sealed class DatabaseSnapshot : IDisposable
 {
     private readonly byte _bit;

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Snapshot iteration over a table whose elements each need their own walk: a stream's groups or a group's consumers. An element's walk begins when it is reached or before it changes; its mark records that, as for the database's entries.</summary>
+/// <summary>
+/// Snapshot iteration over a table whose elements each need their own walk: a stream's groups or a group's consumers. An element's walk begins when it is
+/// reached or before it changes; its mark records that, as for the database's entries.
+/// </summary>
 /// <param name="heap">Where the elements are.</param>
 /// <param name="bit">The snapshot's bit in the marks.</param>
 /// <param name="begin">Begins the walk of an element, as it is now.</param>

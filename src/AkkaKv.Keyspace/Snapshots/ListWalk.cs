@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Values.Lists;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Snapshot iteration over a large list, node by node. Order matters and nodes may be added or removed, so the walk first records every node's address: 8 bytes per node, which usually holds several kilobytes. An unvisited node is copied before it changes.</summary>
+/// <summary>
+/// Snapshot iteration over a large list, node by node. Order matters and nodes may be added or removed, so the walk first records every node's address: 8 bytes
+/// per node, which usually holds several kilobytes. An unvisited node is copied before it changes.
+/// </summary>
 internal sealed unsafe class ListWalk : ValueWalk
 {
     private readonly nint[] _nodes;

@@ -4,7 +4,11 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Snapshot iteration over the pending entries of a consumer group or consumer, in id order, a few dozen at a time. Before a delivery is added, changed or removed, its old state (or its absence) is recorded here, and the walk prefers that record to the tree. Ids already visited, or above the last id at the start, need no record, so delivering new entries costs nothing.</summary>
+/// <summary>
+/// Snapshot iteration over the pending entries of a consumer group or consumer, in id order, a few dozen at a time. Before a delivery is added, changed or
+/// removed, its old state (or its absence) is recorded here, and the walk prefers that record to the tree. Ids already visited, or above the last id at the
+/// start, need no record, so delivering new entries costs nothing.
+/// </summary>
 internal unsafe class PendingEntriesWalk
 {
     private readonly NativeHeap _heap;
@@ -78,7 +82,9 @@ internal unsafe class PendingEntriesWalk
         _pending = null;
     }
 
-    /// <summary>Examines as many deliveries as the buffer holds, and returns how many of them existed at the start. It may return 0 before the walk is done.</summary>
+    /// <summary>
+    /// Examines as many deliveries as the buffer holds, and returns how many of them existed at the start. It may return 0 before the walk is done.
+    /// </summary>
     public int Next(Span<StreamDelivery> found)
     {
         fixed (IdTreeRoot* root = &_changed)

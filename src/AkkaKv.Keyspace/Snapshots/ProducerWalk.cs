@@ -4,7 +4,9 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Snapshot iteration over a stream's producers. A producer has a bounded number of ids, so it is copied whole when it is reached or before it changes.</summary>
+/// <summary>
+/// Snapshot iteration over a stream's producers. A producer has a bounded number of ids, so it is copied whole when it is reached or before it changes.
+/// </summary>
 /// <param name="contents">Where the stream is.</param>
 /// <param name="bit">The snapshot's bit in the marks.</param>
 /// <param name="heap">The snapshot's heap, for copies.</param>
@@ -27,7 +29,9 @@ internal sealed unsafe class ProducerWalk(DatabaseContents contents, byte bit, N
         producer.SnapshotMarks ^= bit;
     }
 
-    /// <summary>Looks for the next producer in at most one bucket, so it may find none. It is valid until the next call. False: all have been visited.</summary>
+    /// <summary>
+    /// Looks for the next producer in at most one bucket, so it may find none. It is valid until the next call. False: all have been visited.
+    /// </summary>
     public bool TryNext(ProducersRoot* root, out EntryBlock producer)
     {
         if (!_current.IsNull)

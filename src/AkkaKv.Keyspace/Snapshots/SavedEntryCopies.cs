@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Copy-on-write copies of entries as of a snapshot's start, kept until the snapshot visits them. The copies and their addresses are in the snapshot's heap; the addresses form a stack of blocks, each starting with the address of the block below.</summary>
+/// <summary>
+/// Copy-on-write copies of entries as of a snapshot's start, kept until the snapshot visits them. The copies and their addresses are in the snapshot's heap;
+/// the addresses form a stack of blocks, each starting with the address of the block below.
+/// </summary>
 internal sealed unsafe class SavedEntryCopies(NativeHeap heap)
 {
     private const int BlockSize = 1024;

@@ -5,7 +5,9 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <summary>The kinds of parts in which a snapshot reports a large value.</summary>
 public enum SnapshotPartKind
 {
-    /// <summary>A large value begins: <see cref="SnapshotPart.Key"/> and <see cref="SnapshotPart.Count"/> are known, all its elements follow before anything else.</summary>
+    /// <summary>
+    /// A large value begins: <see cref="SnapshotPart.Key"/> and <see cref="SnapshotPart.Count"/> are known, all its elements follow before anything else.
+    /// </summary>
     Start,
 
     /// <summary>The next element, in unspecified order; for a list or stream, the next node, front to back.</summary>
@@ -55,12 +57,15 @@ public readonly ref struct SnapshotPart
     /// <summary>The RDB type that a stream needs.</summary>
     public byte StreamRdbType { get; init; }
 
-    /// <summary>With <see cref="SnapshotPartKind.Element"/>, except for lists and streams. Its key is the field or member. Its string value is the field's value, empty for a set, or the score as an 8-byte little-endian double.</summary>
+    /// <summary>
+    /// With <see cref="SnapshotPartKind.Element"/>, except for lists and streams. Its key is the field or member. Its string value is the field's value, empty
+    /// for a set, or the score as an 8-byte little-endian double.
+    /// </summary>
     public Entry Element { get; internal init; }
 
     /// <summary>
-    /// With <see cref="SnapshotPartKind.Element"/> of a list: consecutive elements as the entries of a listpack, without its header and terminator. Of a stream: a node, a whole listpack in
-    /// Redis's format.
+    /// With <see cref="SnapshotPartKind.Element"/> of a list: consecutive elements as the entries of a listpack, without its header and terminator. Of a
+    /// stream: a node, a whole listpack in Redis's format.
     /// </summary>
     public ReadOnlySpan<byte> Entries { get; internal init; }
 

@@ -1,7 +1,14 @@
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>A point-in-time view of all keys of a store, visited a few at a time while the store keeps changing. Each key of that moment is visited exactly once, with its value and expiry of that moment; later keys never are. An unvisited key is copied before it changes, and the copy is freed after its visit. At worst the copies take as much memory as the data. Used by the store's thread; at most <see cref="CountMax"/> can run at once.</summary>
-/// <remarks>The copy is made synchronously, so changing an unvisited value of hundreds of megabytes takes as long as copying it. A snapshot that is no longer needed is cancelled with <see cref="Abandon"/>, but must still be continued to its end.</remarks>
+/// <summary>
+/// A point-in-time view of all keys of a store, visited a few at a time while the store keeps changing. Each key of that moment is visited exactly once, with
+/// its value and expiry of that moment; later keys never are. An unvisited key is copied before it changes, and the copy is freed after its visit. At worst the
+/// copies take as much memory as the data. Used by the store's thread; at most <see cref="CountMax"/> can run at once.
+/// </summary>
+/// <remarks>
+/// The copy is made synchronously, so changing an unvisited value of hundreds of megabytes takes as long as copying it. A snapshot that is no longer needed is
+/// cancelled with <see cref="Abandon"/>, but must still be continued to its end.
+/// </remarks>
 public sealed class StoreSnapshot : IDisposable
 {
     /// <summary>Snapshots that one store can have at once, abandoned ones that have not come to their end included.</summary>
@@ -99,7 +106,9 @@ public sealed class StoreSnapshot : IDisposable
         FinishIfDone();
     }
 
-    /// <summary>Frees the snapshot, on any thread if <see cref="IsFinished"/>. Otherwise it abandons the snapshot and passes over all keys, which is slow.</summary>
+    /// <summary>
+    /// Frees the snapshot, on any thread if <see cref="IsFinished"/>. Otherwise it abandons the snapshot and passes over all keys, which is slow.
+    /// </summary>
     public void Dispose()
     {
         if (_isDisposed)

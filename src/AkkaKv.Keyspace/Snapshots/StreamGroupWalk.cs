@@ -4,7 +4,9 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Snapshot iteration over one consumer group, in RDB order: its pending entries, each consumer with its pending entries, then the nacked entries.</summary>
+/// <summary>
+/// Snapshot iteration over one consumer group, in RDB order: its pending entries, each consumer with its pending entries, then the nacked entries.
+/// </summary>
 internal sealed unsafe class StreamGroupWalk : PendingEntriesWalk
 {
     private readonly GroupState* _state;
@@ -61,7 +63,9 @@ internal sealed unsafe class StreamGroupWalk : PendingEntriesWalk
         walk.BeforeRemoval();
     }
 
-    /// <summary>The next part of the group, of kind <see cref="StreamGroupPartKind.None"/> if nothing was found this time; false when all has been visited.</summary>
+    /// <summary>
+    /// The next part of the group, of kind <see cref="StreamGroupPartKind.None"/> if nothing was found this time; false when all has been visited.
+    /// </summary>
     /// <param name="buffer">For the deliveries of a part.</param>
     /// <param name="part">The part.</param>
     public bool TryNext(Span<StreamDelivery> buffer, out StreamGroupPart part)
@@ -70,7 +74,13 @@ internal sealed unsafe class StreamGroupWalk : PendingEntriesWalk
         if (!_isBegun)
         {
             _isBegun = true;
-            part = new StreamGroupPart(StreamGroupPartKind.Group) { Name = Name, Count = PendingCount, LastId = _start.LastId, EntriesRead = _start.EntriesRead };
+            part = new StreamGroupPart(StreamGroupPartKind.Group)
+            {
+                Name = Name,
+                Count = PendingCount,
+                LastId = _start.LastId,
+                EntriesRead = _start.EntriesRead,
+            };
             return true;
         }
 
@@ -128,7 +138,13 @@ internal sealed unsafe class StreamGroupWalk : PendingEntriesWalk
 
         if (_consumer != null)
         {
-            part = new StreamGroupPart(StreamGroupPartKind.Consumer) { Name = _consumer.Name, Count = _consumer.PendingCount, SeenAtMs = _consumer.SeenAtMs, ActiveAtMs = _consumer.ActiveAtMs };
+            part = new StreamGroupPart(StreamGroupPartKind.Consumer)
+            {
+                Name = _consumer.Name,
+                Count = _consumer.PendingCount,
+                SeenAtMs = _consumer.SeenAtMs,
+                ActiveAtMs = _consumer.ActiveAtMs,
+            };
         }
 
         return true;

@@ -2,7 +2,10 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Snapshot iteration over one large value, which works like that over a database. Unvisited elements are copied before they change. A value whose key is removed meanwhile is kept until the walk is done.</summary>
+/// <summary>
+/// Snapshot iteration over one large value, which works like that over a database. Unvisited elements are copied before they change. A value whose key is
+/// removed meanwhile is kept until the walk is done.
+/// </summary>
 internal abstract class ValueWalk
 {
     private readonly EntryBlock _head;
@@ -52,7 +55,8 @@ internal abstract class ValueWalk
     public abstract bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit);
 
     /// <summary>Creates a part that describes the value.</summary>
-    public SnapshotPart Part(SnapshotPartKind kind) => new(kind, new Entry(_head), Count) { NextFieldExpiryMs = NextFieldExpiryMs, StreamBytes = StreamBytes, StreamRdbType = StreamRdbType };
+    public SnapshotPart Part(SnapshotPartKind kind) =>
+        new(kind, new Entry(_head), Count) { NextFieldExpiryMs = NextFieldExpiryMs, StreamBytes = StreamBytes, StreamRdbType = StreamRdbType };
 
     /// <summary>The part that ends the value.</summary>
     public virtual SnapshotPart End() => Part(SnapshotPartKind.End);

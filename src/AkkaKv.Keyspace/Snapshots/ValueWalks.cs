@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Tracks which snapshots are walking which large values of one heap. The root of such a value holds a link number by which writers find the walks; it is 0 if there are none, as is usual.</summary>
+/// <summary>
+/// Tracks which snapshots are walking which large values of one heap. The root of such a value holds a link number by which writers find the walks; it is 0 if
+/// there are none, as is usual.
+/// </summary>
 internal sealed unsafe class ValueWalks
 {
     private readonly Dictionary<uint, WalkedValue> _walked = [];

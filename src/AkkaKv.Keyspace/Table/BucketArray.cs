@@ -5,7 +5,11 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>An array of a power of two of buckets. From <see cref="BucketsPerSegment"/> on it is stored in one-page segments, allocated on first write and freed individually, so creating or freeing an array never causes a long pause. A smaller array is one block. <c>default</c> means no array. Copies of the struct refer to the same array.</summary>
+/// <summary>
+/// An array of a power of two of buckets. From <see cref="BucketsPerSegment"/> on it is stored in one-page segments, allocated on first write and freed
+/// individually, so creating or freeing an array never causes a long pause. A smaller array is one block. <c>default</c> means no array. Copies of the struct
+/// refer to the same array.
+/// </summary>
 internal unsafe struct BucketArray
 {
     private const int SegmentShift = 10;

@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>The entries of one bucket index: the bucket itself and its overflow buckets. After a removal only the last bucket has empty slots, and an overflow bucket always holds at least two entries.</summary>
+/// <summary>
+/// The entries of one bucket index: the bucket itself and its overflow buckets. After a removal only the last bucket has empty slots, and an overflow bucket
+/// always holds at least two entries.
+/// </summary>
 internal static unsafe class BucketChain
 {
     /// <summary>Finds a key.</summary>

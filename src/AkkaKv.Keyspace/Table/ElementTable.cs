@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>The elements of one large value in a hash table. Each is a block with the element as its key and the associated data as its value. The struct is a stateless handle to a root.</summary>
+/// <summary>
+/// The elements of one large value in a hash table. Each is a block with the element as its key and the associated data as its value. The struct is a stateless
+/// handle to a root.
+/// </summary>
 /// <param name="root">The table's root, inside that of the value.</param>
 /// <param name="heap">The heap that holds table and elements; may be null for one that is only read.</param>
 /// <param name="hasher">The hash function; may be null for one that is only walked.</param>

@@ -6,7 +6,11 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>A hash table in native memory, for a database or the elements of a large hash, set or sorted set. <see cref="TableResize"/> resizes it a few buckets at a time. Meanwhile bucket indexes below <see cref="TableRoot.MovedBuckets"/> are in <see cref="TableRoot.Target"/> and the others in <see cref="TableRoot.Main"/>, so every lookup reads one chain. The struct is a stateless handle to a root.</summary>
+/// <summary>
+/// A hash table in native memory, for a database or the elements of a large hash, set or sorted set. <see cref="TableResize"/> resizes it a few buckets at a
+/// time. Meanwhile bucket indexes below <see cref="TableRoot.MovedBuckets"/> are in <see cref="TableRoot.Target"/> and the others in
+/// <see cref="TableRoot.Main"/>, so every lookup reads one chain. The struct is a stateless handle to a root.
+/// </summary>
 /// <remarks>A table that is only walked or freed needs no hash function.</remarks>
 internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
 {
@@ -52,7 +56,9 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         }
     }
 
-    /// <summary>Prefetches header, key and the beginning of the value of the entries with these hashes, whose buckets were prefetched. Overwrites the hashes.</summary>
+    /// <summary>
+    /// Prefetches header, key and the beginning of the value of the entries with these hashes, whose buckets were prefetched. Overwrites the hashes.
+    /// </summary>
     public void PrefetchEntries(Span<ulong> hashes) => Prefetch(hashes, EntryEnd);
 
     /// <summary>As <see cref="PrefetchEntries"/> for the elements of a large value, which are small.</summary>
@@ -110,7 +116,9 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         Resize.AfterRemove();
     }
 
-    /// <summary>Continues a resize by a bounded amount. Called by every change before its lookup; a host may also call it when idle. Returns whether work remains.</summary>
+    /// <summary>
+    /// Continues a resize by a bounded amount. Called by every change before its lookup; a host may also call it when idle. Returns whether work remains.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Step()
     {
@@ -123,7 +131,9 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         return IsResizing;
     }
 
-    /// <summary>Sizes an empty table for <paramref name="count"/> entries. The count may be untrusted, so it is followed only as far as it costs little memory.</summary>
+    /// <summary>
+    /// Sizes an empty table for <paramref name="count"/> entries. The count may be untrusted, so it is followed only as far as it costs little memory.
+    /// </summary>
     public void Reserve(long count)
     {
         if (root->Main.IsNull && count > 0)
@@ -141,8 +151,8 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     }
 
     /// <summary>
-    /// Takes entries out and frees them, with <paramref name="free"/>, chains too, until <paramref name="budget"/> is used up: one for an entry and one for each
-    /// few empty buckets. True when nothing is left. Meanwhile the table must not be used for anything else.
+    /// Takes entries out and frees them, with <paramref name="free"/>, chains too, until <paramref name="budget"/> is used up: one for an entry and one for
+    /// each few empty buckets. True when nothing is left. Meanwhile the table must not be used for anything else.
     /// </summary>
     /// <param name="free">Frees what an entry holds and its block.</param>
     /// <param name="budget">The work allowed; reduced by the work done.</param>

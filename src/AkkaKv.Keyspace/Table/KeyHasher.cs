@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>Hashes keys to 64 bits with secret seeds, so that clients cannot choose keys that collide. Two 8-byte words are mixed by a 64x64 multiplication whose halves are folded together, as in wyhash. Unlike there, the words are masked with secrets instead of published constants, so no known input makes a factor zero.</summary>
+/// <summary>
+/// Hashes keys to 64 bits with secret seeds, so that clients cannot choose keys that collide. Two 8-byte words are mixed by a 64x64 multiplication whose halves
+/// are folded together, as in wyhash. Unlike there, the words are masked with secrets instead of published constants, so no known input makes a factor zero.
+/// </summary>
 internal sealed class KeyHasher
 {
     private readonly ulong _secret0;

@@ -62,7 +62,8 @@ internal static unsafe class TableIteration
     /// <summary>An entry at random, each about equally likely; the table must not be empty.</summary>
     public static Slot Random(HashTable table, ulong random)
     {
-        // A bucket of k entries is accepted with probability k/12, so that entries in sparse buckets are not favoured. (Buckets of more than 12 are rare, and their entries are slightly less likely.) Several buckets are drawn at a time, so that their cache misses overlap.
+        // A bucket of k entries is accepted with probability k/12, so that entries in sparse buckets are not favoured. (Buckets of more than 12 are rare, and
+        // their entries are slightly less likely.) Several buckets are drawn at a time, so that their cache misses overlap.
         var chainLimit = table.Root->IsGrowing ? RandomChainLimitWhileGrowing : RandomChainLimit;
         var buckets = stackalloc Bucket*[DrawnTogether];
         var numbers = stackalloc ulong[DrawnTogether];

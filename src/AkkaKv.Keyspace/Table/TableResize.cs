@@ -4,11 +4,14 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>Resizes a <see cref="HashTable"/> incrementally, a few buckets with each change. A table doubles when its buckets are about three quarters full, and shrinks to a quarter when they are a ninth full.</summary>
+/// <summary>
+/// Resizes a <see cref="HashTable"/> incrementally, a few buckets with each change. A table doubles when its buckets are about three quarters full, and shrinks
+/// to a quarter when they are a ninth full.
+/// </summary>
 /// <remarks>
-/// A large table doubles gradually, as in linear hashing: it splits one bucket for every four entries that it gains, and rests in between. Both arrays have memory only
-/// where they have entries, so an entry costs 11 to 13 bytes at any count, where a table that has just doubled takes 20. If the entries become fewer instead, the
-/// split buckets are merged again.
+/// A large table doubles gradually, as in linear hashing: it splits one bucket for every four entries that it gains, and rests in between. Both arrays have
+/// memory only where they have entries, so an entry costs 11 to 13 bytes at any count, where a table that has just doubled takes 20. If the entries become
+/// fewer instead, the split buckets are merged again.
 /// </remarks>
 internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
 {

@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>The state of a <see cref="HashTable"/>, in native memory. A database's root is allocated separately. That of a large hash, set or sorted set is inside its key's block, which may move, so nothing may point to it. All zero is an empty table.</summary>
+/// <summary>
+/// The state of a <see cref="HashTable"/>, in native memory. A database's root is allocated separately. That of a large hash, set or sorted set is inside its
+/// key's block, which may move, so nothing may point to it. All zero is an empty table.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct TableRoot
 {
@@ -21,7 +24,9 @@ internal struct TableRoot
     /// <summary>The link number in <see cref="Snapshots.ValueWalks"/> while snapshots walk this value; otherwise 0.</summary>
     public uint SnapshotLink;
 
-    /// <summary>Whether buckets are due to be moved. A large table may pause its resize while it has a <see cref="Target"/>; see <see cref="TableResize"/>.</summary>
+    /// <summary>
+    /// Whether buckets are due to be moved. A large table may pause its resize while it has a <see cref="Target"/>; see <see cref="TableResize"/>.
+    /// </summary>
     public bool IsMoveDue;
 
     /// <summary>Whether the table is being doubled.</summary>

@@ -6,7 +6,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>The canonical decimal form of a signed 64-bit integer: a minus if negative, no plus, no leading zero. Packed values store such strings as integers, because they round-trip unchanged.</summary>
+/// <summary>
+/// The canonical decimal form of a signed 64-bit integer: a minus if negative, no plus, no leading zero. Packed values store such strings as integers, because
+/// they round-trip unchanged.
+/// </summary>
 internal static class CanonicalInteger
 {
     /// <summary>Length of the longest canonical integer.</summary>

@@ -1,6 +1,9 @@
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>The size limits of compact encodings: Redis's parameters with Redis 7.0's defaults. A change affects values that grow afterwards; a value already converted to a large structure stays one.</summary>
+/// <summary>
+/// The size limits of compact encodings: Redis's parameters with Redis 7.0's defaults. A change affects values that grow afterwards; a value already converted
+/// to a large structure stays one.
+/// </summary>
 public sealed class EncodingLimits
 {
     /// <summary>The default of <see cref="ListPlainLength"/>.</summary>
@@ -30,7 +33,9 @@ public sealed class EncodingLimits
     /// <summary><c>list-max-listpack-size</c>: elements of a list's node if positive; -1 to -5: 4, 8, 16, 32, 64 KB.</summary>
     public int ListMaxListpackSize { get; set; } = -2;
 
-    /// <summary>Redis's <c>packed_threshold</c>: list elements of at least this many bytes are dumped as nodes of their own (DEBUG QUICKLIST-PACKED-THRESHOLD).</summary>
+    /// <summary>
+    /// Redis's <c>packed_threshold</c>: list elements of at least this many bytes are dumped as nodes of their own (DEBUG QUICKLIST-PACKED-THRESHOLD).
+    /// </summary>
     public long ListPlainLength { get; set; } = ListPlainLengthDefault;
 
     /// <summary><c>stream-node-max-bytes</c>; 0: no limit.</summary>

@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>Austin Appleby's MurmurHash2 (public domain). Redis's probabilistic types are built on it, so saved values depend on every bit of its results.</summary>
+/// <summary>
+/// Austin Appleby's MurmurHash2 (public domain). Redis's probabilistic types are built on it, so saved values depend on every bit of its results.
+/// </summary>
 public static class MurmurHash
 {
     /// <summary>MurmurHash64A.</summary>
@@ -52,7 +54,8 @@ public static class MurmurHash
         var length = data.Length;
         if (length >= sizeof(uint))
         {
-            return BinaryPrimitives.ReadUInt32LittleEndian(data) | ((ulong)BinaryPrimitives.ReadUInt32LittleEndian(data[^sizeof(uint)..]) << (8 * (length - sizeof(uint))));
+            return BinaryPrimitives.ReadUInt32LittleEndian(data)
+                | ((ulong)BinaryPrimitives.ReadUInt32LittleEndian(data[^sizeof(uint)..]) << (8 * (length - sizeof(uint))));
         }
 
         return data[0] | ((ulong)data[length / 2] << (8 * (length / 2))) | ((ulong)data[length - 1] << (8 * (length - 1)));

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>The location of a key's value, through which editors read its bytes, resize it and change its layout. Each of these may move the key's block and update the table, which invalidates earlier spans and addresses. Valid until the table itself changes.</summary>
+/// <summary>
+/// The location of a key's value, through which editors read its bytes, resize it and change its layout. Each of these may move the key's block and update the
+/// table, which invalidates earlier spans and addresses. Valid until the table itself changes.
+/// </summary>
 internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot slot)
 {
     // As Redis's sds: a string that grows gets twice what it needs, but at most a megabyte more.
@@ -49,12 +52,14 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     /// <summary>Where the packed bytes or the root start.</summary>
     public byte* Address => Block.ValueAddress;
 
-    /// <summary>Call before each change: saves the current value for snapshots that have not visited it. Only afterwards is the value's memory safe to write.</summary>
+    /// <summary>
+    /// Call before each change: saves the current value for snapshots that have not visited it. Only afterwards is the value's memory safe to write.
+    /// </summary>
     public void BeginChange() => contents.Marks.BeforeChange(Block);
 
     /// <summary>
-    /// Makes the value <paramref name="length"/> bytes long and returns it; what was there stays up to that length, what is added is undefined. Strings get room to
-    /// grow as Redis gives it, packed values only what the allocator rounds to.
+    /// Makes the value <paramref name="length"/> bytes long and returns it; what was there stays up to that length, what is added is undefined. Strings get
+    /// room to grow as Redis gives it, packed values only what the allocator rounds to.
     /// </summary>
     public Span<byte> Resize(int length)
     {
@@ -84,7 +89,8 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     }
 
     /// <summary>
-    /// Gives the value another layout and content. The old bytes are freed, but nothing that a root among them points to: that is the caller's to hand over or free.
+    /// Gives the value another layout and content. The old bytes are freed, but nothing that a root among them points to: that is the caller's to hand over or
+    /// free.
     /// </summary>
     /// <param name="layout">The new layout.</param>
     /// <param name="content">The new bytes; not of this value.</param>

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>Frees removed large values incrementally, so that removing, overwriting or expiring a value of millions of elements is as fast as for a small one. Their memory counts as used until it is freed.</summary>
+/// <summary>
+/// Frees removed large values incrementally, so that removing, overwriting or expiring a value of millions of elements is as fast as for a small one. Their
+/// memory counts as used until it is freed.
+/// </summary>
 internal sealed unsafe class ValueReclaimer(NativeHeap heap)
 {
     // This many elements are freed at once; Redis frees that many in the foreground as well (LAZYFREE_THRESHOLD in lazyfree.c).

@@ -6,8 +6,8 @@ using System.Runtime.Intrinsics.X86;
 namespace AkkaKv.Keyspace.Vectors;
 
 /// <summary>
-/// Cosine distances of stored vectors, from 0 (the same direction) to 2. Every processor gives the same bits, so that replicas build the same graph: integer sums
-/// are exact, and floats are summed in one fixed order, which is that of Redis on a processor with AVX2.
+/// Cosine distances of stored vectors, from 0 (the same direction) to 2. Every processor gives the same bits, so that replicas build the same graph: integer
+/// sums are exact, and floats are summed in one fixed order, which is that of Redis on a processor with AVX2.
 /// </summary>
 internal static unsafe class Distances
 {

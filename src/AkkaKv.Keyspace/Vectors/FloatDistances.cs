@@ -144,7 +144,8 @@ internal static unsafe class FloatDistances
             var exponent = magnitude & Vector256.Create(Exponent);
             var isSubnormal = Vector256.Equals(exponent, Vector256<int>.Zero);
             var isNotFinite = Vector256.Equals(exponent, Vector256.Create(Exponent));
-            var shifted = magnitude + Vector256.Create(BiasDifference) + (isNotFinite & Vector256.Create(BiasDifference)) + (isSubnormal & Vector256.Create(1 << 23));
+            var shifted = magnitude + Vector256.Create(BiasDifference) + (isNotFinite & Vector256.Create(BiasDifference))
+                + (isSubnormal & Vector256.Create(1 << 23));
             return (shifted.AsSingle() - (isSubnormal & Vector256.Create(SmallestNormal)).AsSingle()) | (bits & Vector256.Create(int.MinValue)).AsSingle();
         }
     }

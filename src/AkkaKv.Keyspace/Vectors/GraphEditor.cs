@@ -14,7 +14,10 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     /// <summary>The level for a node whose owner has this hash.</summary>
     public static int LevelOf(ulong hash) => Math.Min(BitOperations.TrailingZeroCount(hash) / BitsPerLevel, GraphRoot.LevelMax);
 
-    /// <summary>Allocates a node that is not yet part of the graph; the caller writes its vector. Inserting it afterwards cannot run out of memory. A node from a file may need room for more links than a new one gets.</summary>
+    /// <summary>
+    /// Allocates a node that is not yet part of the graph; the caller writes its vector. Inserting it afterwards cannot run out of memory. A node from a file
+    /// may need room for more links than a new one gets.
+    /// </summary>
     public GraphNode* Allocate(int level, int baseLinks = 0, int upperLinks = 0)
     {
         MakeRoom();
@@ -70,7 +73,9 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         }
     }
 
-    /// <summary>Makes a node from <see cref="Allocate"/> part of the graph, and links it to some of the <paramref name="ef"/> nearest (the paper's algorithm 1).</summary>
+    /// <summary>
+    /// Makes a node from <see cref="Allocate"/> part of the graph, and links it to some of the <paramref name="ef"/> nearest (the paper's algorithm 1).
+    /// </summary>
     public void Insert(GraphNode* node, int ef)
     {
         var search = GraphSearch.Current;
@@ -120,7 +125,9 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         Free(node);
     }
 
-    /// <summary>Gives a root, which is a bytewise copy of <paramref name="source"/>, nodes of its own. If memory runs out, <see cref="FreeSome"/> frees what there is.</summary>
+    /// <summary>
+    /// Gives a root, which is a bytewise copy of <paramref name="source"/>, nodes of its own. If memory runs out, <see cref="FreeSome"/> frees what there is.
+    /// </summary>
     public void CopyFrom(GraphRoot* source)
     {
         *graph = new GraphRoot { Format = source->Format, M = source->M };

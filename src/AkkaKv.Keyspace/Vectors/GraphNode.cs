@@ -49,7 +49,8 @@ internal unsafe struct GraphNode
 }
 
 /// <summary>
-/// The links of a node in one layer: their count, the ids, and the distances. They are sorted by id, so that a graph behaves the same after it was saved and loaded.
+/// The links of a node in one layer: their count, the ids, and the distances. They are sorted by id, so that a graph behaves the same after it was saved and
+/// loaded.
 /// </summary>
 internal readonly unsafe struct LinkList(int* start, int room)
 {

@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Keyspace.Vectors;
 
 /// <summary>
-/// A hierarchical navigable small world graph (Malkov and Yashunin, 2016). Nothing points at the root, so it may move. <see cref="GraphSearch"/> reads the graph,
-/// and <see cref="GraphEditor"/> changes it.
+/// A hierarchical navigable small world graph (Malkov and Yashunin, 2016). Nothing points at the root, so it may move. <see cref="GraphSearch"/> reads the
+/// graph, and <see cref="GraphEditor"/> changes it.
 /// </summary>
 /// <remarks>
 /// Unlike in the paper, every link goes both ways. Redis's files require that, and it lets a removal find all links to a node without a scan.
@@ -44,11 +44,14 @@ internal unsafe struct GraphRoot
     public readonly int RoomIn(int layer) => Math.Min(M, EffectiveMMax) * (layer == 0 ? 2 : 1);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public readonly float Distance(GraphNode* left, GraphNode* right) => Distances.Between(Format, left->Vector, left->Scale.Range, right->Vector, right->Scale.Range);
+    public readonly float Distance(GraphNode* left, GraphNode* right) =>
+        Distances.Between(Format, left->Vector, left->Scale.Range, right->Vector, right->Scale.Range);
 
     public readonly Span<byte> VectorOf(GraphNode* node) => new(node->Vector, Format.Bytes);
 
-    /// <summary>Restores a saved link. It is left out if a node has no room, which takes a file with more than <see cref="LinksMax"/> links of one node.</summary>
+    /// <summary>
+    /// Restores a saved link. It is left out if a node has no room, which takes a file with more than <see cref="LinksMax"/> links of one node.
+    /// </summary>
     public readonly void ConnectIfRoom(GraphNode* left, GraphNode* right, int layer)
     {
         if (left->Links(layer).Free > 0 && right->Links(layer).Free > 0)

@@ -15,8 +15,8 @@ internal readonly unsafe struct AnyNode : INodeFilter
 }
 
 /// <summary>
-/// Finds the nodes nearest to a query, which has the form of a node. Results are <see cref="GraphCandidate"/>s, the nearest first, and are valid until the thread's next search.
-/// A search writes nothing to the graph.
+/// Finds the nodes nearest to a query, which has the form of a node. Results are <see cref="GraphCandidate"/>s, the nearest first, and are valid until the
+/// thread's next search. A search writes nothing to the graph.
 /// </summary>
 internal sealed unsafe class GraphSearch
 {
@@ -52,7 +52,9 @@ internal sealed unsafe class GraphSearch
         return query;
     }
 
-    /// <summary>About the <paramref name="ef"/> nearest nodes that the filter accepts, after following the links of at most <paramref name="effort"/> nodes of layer 0.</summary>
+    /// <summary>
+    /// About the <paramref name="ef"/> nearest nodes that the filter accepts, after following the links of at most <paramref name="effort"/> nodes of layer 0.
+    /// </summary>
     public ReadOnlySpan<long> Nearest<TFilter>(GraphRoot* graph, GraphNode* query, int ef, TFilter filter, long effort)
         where TFilter : struct, INodeFilter =>
         graph->Count <= Math.Min(ef, effort) ? Scan(graph, query, ef, filter) : InLayer(graph, query, Descend(graph, query, 0), 0, ef, filter, effort);
@@ -76,7 +78,9 @@ internal sealed unsafe class GraphSearch
         return SortFound();
     }
 
-    /// <summary>Walks greedily through the layers above <paramref name="layer"/>, and returns the node at which to enter it. The graph must not be empty.</summary>
+    /// <summary>
+    /// Walks greedily through the layers above <paramref name="layer"/>, and returns the node at which to enter it. The graph must not be empty.
+    /// </summary>
     public GraphNode* Descend(GraphRoot* graph, GraphNode* query, int layer)
     {
         var node = graph->Entry;

@@ -10,8 +10,8 @@ internal unsafe interface INodeLabels
 }
 
 /// <summary>
-/// The search of <see cref="GraphSearch"/> in parts, between which the graph may change or move. It keeps ids and no addresses. A removal gives an id to another
-/// node, which may make the walk pass over that node or visit it twice.
+/// The search of <see cref="GraphSearch"/> in parts, between which the graph may change or move. It keeps ids and no addresses. A removal gives an id to
+/// another node, which may make the walk pass over that node or visit it twice.
 /// </summary>
 internal sealed unsafe class GraphWalk
 {
@@ -54,7 +54,8 @@ internal sealed unsafe class GraphWalk
     public void Begin(GraphNode* start, int layer, int ef, float radius = float.NegativeInfinity, long effort = long.MaxValue)
     {
         (_layer, _ef, _radius, _effort) = (layer, ef, GraphCandidate.Of(radius, int.MaxValue), effort);
-        (_isDescending, _upperLayer, _nearest) = (true, GraphRoot.LevelMax, GraphCandidate.Of(float.PositiveInfinity, start == null ? int.MaxValue : start->Id));
+        (_isDescending, _upperLayer, _nearest) = (true, GraphRoot.LevelMax,
+            GraphCandidate.Of(float.PositiveInfinity, start == null ? int.MaxValue : start->Id));
         Clear();
     }
 

@@ -115,7 +115,8 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     /// <summary>Whether a node has so few links that a search for more is worth its time.</summary>
     public bool NeedsRepair(GraphNode* node) => node->Links(layer).Count < LinksMin && graph->Entry->Level >= layer;
 
-    private bool IsStranger(GraphNode* node, long candidate) => GraphCandidate.IdOf(candidate) != node->Id && !node->Links(layer).Ids.Contains(GraphCandidate.IdOf(candidate));
+    private bool IsStranger(GraphNode* node, long candidate) =>
+        GraphCandidate.IdOf(candidate) != node->Id && !node->Links(layer).Ids.Contains(GraphCandidate.IdOf(candidate));
 
     /// <summary>The paper's heuristic (algorithm 4): a link is of no use if a nearer neighbour is nearer to the candidate, or is a copy of it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -132,7 +133,8 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
             }
 
             var neighbour = graph->Nodes[links.Ids[index]];
-            if (graph->Distance(neighbour, target) < distance || (links.Distances[index] == distance && graph->VectorOf(neighbour).SequenceEqual(graph->VectorOf(target))))
+            if (graph->Distance(neighbour, target) < distance
+                || (links.Distances[index] == distance && graph->VectorOf(neighbour).SequenceEqual(graph->VectorOf(target))))
             {
                 return false;
             }

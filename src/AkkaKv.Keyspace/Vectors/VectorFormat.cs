@@ -7,7 +7,9 @@ namespace AkkaKv.Keyspace.Vectors;
 /// <param name="Range">The magnitude that 127 stands for in <see cref="Quantization.Q8"/>; otherwise 0.</param>
 internal readonly record struct VectorScale(float Norm, float Range);
 
-/// <summary>How the vectors of one graph are stored: normalized, then quantized. Every step rounds as in Redis, because clients and files see the bits.</summary>
+/// <summary>
+/// How the vectors of one graph are stored: normalized, then quantized. Every step rounds as in Redis, because clients and files see the bits.
+/// </summary>
 /// <param name="Dimensions">The number of components.</param>
 /// <param name="Quantization">What is kept of a component.</param>
 /// <param name="Kernel">Set for the field of a search index, which writes its vectors itself.</param>

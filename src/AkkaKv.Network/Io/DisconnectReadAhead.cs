@@ -2,7 +2,10 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network.Io;
 
-/// <summary>Receives while the connection is paused, on systems that report the end of a stream only to a receive. This detects a client that disconnects while its command is blocked. Data before the end is kept for the connection.</summary>
+/// <summary>
+/// Receives while the connection is paused, on systems that report the end of a stream only to a receive. This detects a client that disconnects while its
+/// command is blocked. Data before the end is kept for the connection.
+/// </summary>
 internal sealed class DisconnectReadAhead
 {
     private const int LengthMin = 256;

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network.Io;
 
-/// <summary>Socket I/O through an <see cref="EpollLoop"/>, on Linux. Unlike <see cref="EventArgsIo"/> it needs no extra empty read after each receive, and an idle connection holds no buffer.</summary>
+/// <summary>
+/// Socket I/O through an <see cref="EpollLoop"/>, on Linux. Unlike <see cref="EventArgsIo"/> it needs no extra empty read after each receive, and an idle
+/// connection holds no buffer.
+/// </summary>
 /// <remarks>
 /// One state variable decides which thread receives:
 /// <code>
@@ -28,7 +31,10 @@ internal sealed unsafe class EpollIo : SocketIo
     /// <summary>Bytes handed to one send. The kernel copies them in about half a millisecond; in pieces of 256 KB a large value costs a third more.</summary>
     private const int SentAtOnceMax = 2 * 1024 * 1024;
 
-    /// <summary>Bytes that the loop's thread sends in a row before it serves its other sockets. A reader on the same machine empties the socket as fast as it is filled, so several megabytes of a snapshot would go in one piece, and a PING would wait for milliseconds.</summary>
+    /// <summary>
+    /// Bytes that the loop's thread sends in a row before it serves its other sockets. A reader on the same machine empties the socket as fast as it is filled,
+    /// so several megabytes of a snapshot would go in one piece, and a PING would wait for milliseconds.
+    /// </summary>
     private const int SentInARowMax = 256 * 1024;
 
     private readonly SafeSocketHandle _handle;
@@ -128,7 +134,8 @@ internal sealed unsafe class EpollIo : SocketIo
             _sentInARow = 0;
         }
 
-        // A short read has drained the socket, and later data raises a new event. The exception is the end of the stream, whose event may already have been delivered.
+        // A short read has drained the socket, and later data raises a new event. The exception is the end of the stream, whose event may already have been
+        // delivered.
         _drained = received < 0 || (received > 0 && received < count && !_ending);
         return received < 0 ? Nothing : (int)received;
     }

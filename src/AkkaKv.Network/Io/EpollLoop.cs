@@ -5,8 +5,14 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Network.Io;
 
-/// <summary>A thread that waits for epoll events and passes them to the connections, which do their work on this thread. It is edge-triggered, so an idle socket costs no system calls.</summary>
-/// <remarks>Connections are looked up by descriptor, and the system reuses the number of a closed one. An event fetched for the old owner then reaches the new one, which finds nothing to read and goes on waiting.</remarks>
+/// <summary>
+/// A thread that waits for epoll events and passes them to the connections, which do their work on this thread. It is edge-triggered, so an idle socket costs
+/// no system calls.
+/// </summary>
+/// <remarks>
+/// Connections are looked up by descriptor, and the system reuses the number of a closed one. An event fetched for the old owner then reaches the new one,
+/// which finds nothing to read and goes on waiting.
+/// </remarks>
 public sealed unsafe class EpollLoop
 {
     private const int EventsMax = 512;
@@ -39,7 +45,8 @@ public sealed unsafe class EpollLoop
 
     /// <summary>The number of loops, which is the number of .NET's socket threads. The executable sets that.</summary>
     internal static int Count =>
-        int.TryParse(Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"), NumberStyles.None, CultureInfo.InvariantCulture, out var given) && given > 0
+        int.TryParse(Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"), NumberStyles.None, CultureInfo.InvariantCulture,
+            out var given) && given > 0
             ? given
             : Math.Max(1, Environment.ProcessorCount / 2);
 
@@ -70,7 +77,10 @@ public sealed unsafe class EpollLoop
     /// <summary>Whether the calling thread serves the sockets of a loop.</summary>
     internal static bool IsThisThread => _round is { IsRelieved: false };
 
-    /// <summary>Call before long work. On a loop's thread, a new thread takes over the loop, and this one ends when the work returns. It does nothing on other threads, or if called again.</summary>
+    /// <summary>
+    /// Call before long work. On a loop's thread, a new thread takes over the loop, and this one ends when the work returns. It does nothing on other threads,
+    /// or if called again.
+    /// </summary>
     public static void HandOffLoop()
     {
         if (_round is not { IsRelieved: false } round)
@@ -84,7 +94,9 @@ public sealed unsafe class EpollLoop
         Start(successor);
     }
 
-    /// <summary>Runs an action once, after the calling thread has delivered all fetched events and before it polls again. Returns false if the thread runs no loop.</summary>
+    /// <summary>
+    /// Runs an action once, after the calling thread has delivered all fetched events and before it polls again. Returns false if the thread runs no loop.
+    /// </summary>
     public static bool TryAtEndOfRound(Action action)
     {
         if (_round is not { IsRelieved: false } round)

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network.Io;
 
-/// <summary>Sends and receives on one connection's socket. One thread at a time may receive, and one may send. An operation that cannot complete at once continues through the callbacks of its <see cref="ISocketIoOwner"/>, on a thread of the implementation.</summary>
+/// <summary>
+/// Sends and receives on one connection's socket. One thread at a time may receive, and one may send. An operation that cannot complete at once continues
+/// through the callbacks of its <see cref="ISocketIoOwner"/>, on a thread of the implementation.
+/// </summary>
 internal abstract class SocketIo
 {
     /// <summary>The result of an operation that completes later. Its buffers must not be touched until then.</summary>
@@ -15,7 +18,10 @@ internal abstract class SocketIo
     /// <summary>The result of an operation that can never succeed again.</summary>
     public const int Failed = -2;
 
-    /// <summary>Lets tests on Linux use the portable implementation: the AppContext switch <c>AkkaKv.Network.PortableSockets</c>, or for a child process the environment variable <c>DOTNET_AKKAKV_PORTABLE_SOCKETS=1</c>.</summary>
+    /// <summary>
+    /// Lets tests on Linux use the portable implementation: the AppContext switch <c>AkkaKv.Network.PortableSockets</c>, or for a child process the environment
+    /// variable <c>DOTNET_AKKAKV_PORTABLE_SOCKETS=1</c>.
+    /// </summary>
     private static readonly bool IsPortable =
         (AppContext.TryGetSwitch("AkkaKv.Network.PortableSockets", out var isOn) && isOn)
         || Environment.GetEnvironmentVariable("DOTNET_AKKAKV_PORTABLE_SOCKETS") == "1";
@@ -29,15 +35,18 @@ internal abstract class SocketIo
         LinuxCalls.AreSupported && !IsPortable && !isOutgoing ? new EpollIo(socket, owner, thread) : new EventArgsIo(socket, owner);
 
     /// <summary>
-    /// Whether everything that has arrived is received, so that the connection has to <see cref="TryWait"/> before it receives again. Always false where a receive
-    /// itself waits.
+    /// Whether everything that has arrived is received, so that the connection has to <see cref="TryWait"/> before it receives again. Always false where a
+    /// receive itself waits.
     /// </summary>
     public abstract bool IsDrained { get; }
 
     /// <summary>Whether a connection that waits needs no buffer to receive into.</summary>
     public abstract bool WaitsWithoutBuffer { get; }
 
-    /// <summary>Whether the peer has ended its stream, though what it sent before may not be received yet. Known while the connection receives, and after <see cref="WatchPeer"/>.</summary>
+    /// <summary>
+    /// Whether the peer has ended its stream, though what it sent before may not be received yet. Known while the connection receives, and after
+    /// <see cref="WatchPeer"/>.
+    /// </summary>
     public virtual bool HasPeerEnded => false;
 
     /// <summary>The user names in a client's verified certificate (tls-auth-clients-user). Known once input has arrived.</summary>
@@ -46,10 +55,15 @@ internal abstract class SocketIo
     /// <summary>Called once, before anything is received. True if the caller should begin receiving, false if the owner will be notified of input.</summary>
     public abstract bool Start();
 
-    /// <summary>Suspends receiving until input arrives, and then notifies the owner. False if input has already arrived: the caller goes on receiving.</summary>
+    /// <summary>
+    /// Suspends receiving until input arrives, and then notifies the owner. False if input has already arrived: the caller goes on receiving.
+    /// </summary>
     public abstract bool TryWait();
 
-    /// <summary>Receives as many available bytes as fit. Returns their number, 0 at the end of the stream, <see cref="Nothing"/>, <see cref="Failed"/> or <see cref="Pending"/>.</summary>
+    /// <summary>
+    /// Receives as many available bytes as fit. Returns their number, 0 at the end of the stream, <see cref="Nothing"/>, <see cref="Failed"/> or
+    /// <see cref="Pending"/>.
+    /// </summary>
     public abstract int Receive(Memory<byte> target);
 
     /// <summary>Asks for a notification if the peer ends its stream while the connection is not receiving. Only the receiving thread may call it.</summary>

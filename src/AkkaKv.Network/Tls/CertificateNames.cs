@@ -17,7 +17,9 @@ public enum TlsUserField
     Uri,
 }
 
-/// <summary>Reads user names from a certificate. <see cref="X509Certificate2.GetNameInfo"/> will not do: it falls back to other fields, and returns only one URI.</summary>
+/// <summary>
+/// Reads user names from a certificate. <see cref="X509Certificate2.GetNameInfo"/> will not do: it falls back to other fields, and returns only one URI.
+/// </summary>
 internal static class CertificateNames
 {
     private const string CommonName = "2.5.4.3";
@@ -45,7 +47,8 @@ internal static class CertificateNames
     }
 
     private static IEnumerable<string> CommonNames(X509Certificate2 certificate) => certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false)
-        .Where(part => !part.HasMultipleElements && part.GetSingleElementType().Value == CommonName).Select(part => part.GetSingleElementValue()).OfType<string>();
+        .Where(part => !part.HasMultipleElements && part.GetSingleElementType().Value == CommonName).Select(part => part.GetSingleElementValue())
+        .OfType<string>();
 
     private static IEnumerable<string> Uris(X509Certificate2 certificate)
     {

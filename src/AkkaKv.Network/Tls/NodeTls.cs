@@ -4,7 +4,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>TLS between the nodes of one cluster. Both sides present their server certificate, which must come from a trusted authority and be valid for server authentication; a certificate restricted to clients is refused. Host names are not verified, because nodes know each other by address.</summary>
+/// <summary>
+/// TLS between the nodes of one cluster. Both sides present their server certificate, which must come from a trusted authority and be valid for server
+/// authentication; a certificate restricted to clients is refused. Host names are not verified, because nodes know each other by address.
+/// </summary>
 public static class NodeTls
 {
     /// <summary>The connecting side's handshake. It verifies the peer before it sends any data.</summary>
@@ -17,7 +20,8 @@ public static class NodeTls
         try
         {
             await tls.AuthenticateAsClientAsync(
-                context.NodeClientOptions((certificate, chain) => (refusal = FindNodeCertificateProblem(context, certificate, chain)) is null), cancellation).ConfigureAwait(false);
+                context.NodeClientOptions((certificate, chain) => (refusal = FindNodeCertificateProblem(context, certificate, chain)) is null),
+                cancellation).ConfigureAwait(false);
             return tls;
         }
         catch (AuthenticationException e) when (refusal is not null)
@@ -26,7 +30,10 @@ public static class NodeTls
         }
     }
 
-    /// <summary>The accepting side's handshake. It completes even for an untrusted peer, so that the caller can send the reason for the refusal; the caller must then close the connection.</summary>
+    /// <summary>
+    /// The accepting side's handshake. It completes even for an untrusted peer, so that the caller can send the reason for the refusal; the caller must then
+    /// close the connection.
+    /// </summary>
     /// <returns>The connection, and why the peer is refused; null if it is trusted.</returns>
     /// <inheritdoc cref="ConnectAsync"/>
     public static async Task<(Stream Stream, string? Refusal)> AcceptAsync(Stream connection, TlsContext context, CancellationToken cancellation)

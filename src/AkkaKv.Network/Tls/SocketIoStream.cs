@@ -6,10 +6,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>The encrypted side of a TLS connection: a <see cref="SocketIo"/> as a stream, so that TLS runs on the normal socket threads and waits without holding a buffer. One read and one write at a time; continuations run on the thread that got the socket event.</summary>
+/// <summary>
+/// The encrypted side of a TLS connection: a <see cref="SocketIo"/> as a stream, so that TLS runs on the normal socket threads and waits without holding a
+/// buffer. One read and one write at a time; continuations run on the thread that got the socket event.
+/// </summary>
 /// <remarks>
-/// Any thread may close the connection at any moment. That ends a waiting read, but not one that is receiving, because the reader's memory is in use then. Written
-/// bytes are copied first, so a write can always be ended. The thread that sets the state back to idle completes the operation.
+/// Any thread may close the connection at any moment. That ends a waiting read, but not one that is receiving, because the reader's memory is in use then.
+/// Written bytes are copied first, so a write can always be ended. The thread that sets the state back to idle completes the operation.
 /// <code>
 /// idle ──ReadAsync──► receiving ◄──► waiting ──End──► idle
 ///   ▲──────────────────────┘
@@ -76,7 +79,10 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     }
 
     /// <summary>Begins. True if the caller is to read, false if it must wait for the first bytes.</summary>
-    /// <param name="connection">Is notified when the socket becomes unusable, or the peer ends its stream while no read is pending. It is passed here because an outgoing stream is created before its connection.</param>
+    /// <param name="connection">
+    /// Is notified when the socket becomes unusable, or the peer ends its stream while no read is pending. It is passed here because an outgoing stream is
+    /// created before its connection.
+    /// </param>
     /// <param name="firstArrived">Called once when the first bytes have arrived, instead of waking a reader; null: the handshake is over.</param>
     public bool Start(ISocketIoOwner connection, Action? firstArrived)
     {
@@ -229,7 +235,10 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     void IValueTaskSource.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _written.OnCompleted(continuation, state, token, flags);
 
-    /// <summary>Receives into the target. Returns the number of bytes, <see cref="SocketIo.Failed"/>, or <see cref="SocketIo.Pending"/> if a callback or another thread completes the read.</summary>
+    /// <summary>
+    /// Receives into the target. Returns the number of bytes, <see cref="SocketIo.Failed"/>, or <see cref="SocketIo.Pending"/> if a callback or another thread
+    /// completes the read.
+    /// </summary>
     private int Receive()
     {
         while (!_ended)

@@ -4,7 +4,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>The TLS certificates and trusted authorities of one process. They can be changed while in use: later handshakes use the new ones, and open connections stay. Safe from any thread.</summary>
+/// <summary>
+/// The TLS certificates and trusted authorities of one process. They can be changed while in use: later handshakes use the new ones, and open connections stay.
+/// Safe from any thread.
+/// </summary>
 public sealed class TlsContext
 {
     /// <summary>The purpose "TLS server" of a certificate.</summary>
@@ -23,7 +26,9 @@ public sealed class TlsContext
     /// <summary>Whether one of the files is a pipe. A second read of it would find nothing, or block.</summary>
     public bool HasPipe => _state.HasPipe;
 
-    /// <summary>The certificate that clients see, the separate one for outgoing links, and the authority that expires first; null where there is none.</summary>
+    /// <summary>
+    /// The certificate that clients see, the separate one for outgoing links, and the authority that expires first; null where there is none.
+    /// </summary>
     public (X509Certificate2? Server, X509Certificate2? Client, X509Certificate2? Authority) Certificates
     {
         get
@@ -68,7 +73,9 @@ public sealed class TlsContext
         SettingsChanged?.Invoke();
     }
 
-    /// <summary>Takes new contents of the same files. Returns false if they hold the same certificates, or a <see cref="Change"/> has come since they were read.</summary>
+    /// <summary>
+    /// Takes new contents of the same files. Returns false if they hold the same certificates, or a <see cref="Change"/> has come since they were read.
+    /// </summary>
     /// <param name="readFor">The <see cref="Settings"/> from before the files were read.</param>
     /// <param name="files">The contents.</param>
     /// <param name="now">New certificates must be valid then.</param>
@@ -156,7 +163,10 @@ public sealed class TlsContext
 
     private SslStreamCertificateContext NodeCertificate => _state.Credentials.Server ?? throw new InvalidOperationException("There is no certificate.");
 
-    /// <summary>Why a certificate is not accepted from a node of this cluster; null if it is. It must be valid for server authentication, so a certificate restricted to clients is refused.</summary>
+    /// <summary>
+    /// Why a certificate is not accepted from a node of this cluster; null if it is. It must be valid for server authentication, so a certificate restricted to
+    /// clients is refused.
+    /// </summary>
     /// <param name="certificate">The peer's certificate.</param>
     /// <param name="sent">The chain that came with it; its other certificates may be needed to get to an authority.</param>
     internal string? FindNodeCertificateProblem(X509Certificate2 certificate, X509Chain? sent)
@@ -260,5 +270,6 @@ public sealed class TlsContext
     private static string Explain(X509Chain? chain) =>
         $"the certificate is not trusted: {string.Join(' ', chain?.ChainStatus.Select(status => status.StatusInformation.Trim()).Distinct() ?? [])}";
 
-    private sealed record State(TlsSettings Settings, TlsCredentials Credentials, CipherSuitesPolicy? Suites, SslServerAuthenticationOptions? Server, bool HasPipe = false);
+    private sealed record State(
+        TlsSettings Settings, TlsCredentials Credentials, CipherSuitesPolicy? Suites, SslServerAuthenticationOptions? Server, bool HasPipe = false);
 }

@@ -16,10 +16,12 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
     /// <exception cref="TlsFailure">One cannot be loaded.</exception>
     public TlsCredentials Load()
     {
-        var server = LoadCertificate("cert-file", settings.CertFile, "key-file", settings.KeyFile, ListPasswords(settings.KeyPassword, settings.KeyPasswordSource));
+        var server = LoadCertificate(
+            "cert-file", settings.CertFile, "key-file", settings.KeyFile, ListPasswords(settings.KeyPassword, settings.KeyPasswordSource));
         var client = settings.ClientCertFile.Length == 0
             ? server
-            : LoadCertificate("client-cert-file", settings.ClientCertFile, "client-key-file", settings.ClientKeyFile, ListPasswords(settings.ClientKeyPassword, settings.ClientKeyPasswordSource));
+            : LoadCertificate("client-cert-file", settings.ClientCertFile, "client-key-file", settings.ClientKeyFile,
+                ListPasswords(settings.ClientKeyPassword, settings.ClientKeyPasswordSource));
         var authorities = new X509Certificate2Collection();
         if (settings.CaFile.Length > 0)
         {
@@ -34,7 +36,8 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         return new TlsCredentials(server, client, authorities, _truncation);
     }
 
-    private static string[] ListPasswords(string parameter, KeyPasswordSource? source) => [.. (source?.GetCandidates(parameter) ?? [parameter]).Where(password => password.Length > 0)];
+    private static string[] ListPasswords(string parameter, KeyPasswordSource? source) =>
+        [.. (source?.GetCandidates(parameter) ?? [parameter]).Where(password => password.Length > 0)];
 
     private static X509Certificate2 Decrypt(string certificate, string key, string[] passwords)
     {

@@ -8,7 +8,8 @@ namespace AkkaKv.Network.Tls;
 /// <param name="Client">The certificate that this process presents as a client; null if there is none.</param>
 /// <param name="Authorities">The trusted certificate authorities.</param>
 /// <param name="Truncation">Set if a file breaks off inside a certificate. The certificates before it are loaded.</param>
-internal sealed record TlsCredentials(SslStreamCertificateContext? Server, SslStreamCertificateContext? Client, X509Certificate2Collection Authorities, TlsFailure? Truncation)
+internal sealed record TlsCredentials(
+    SslStreamCertificateContext? Server, SslStreamCertificateContext? Client, X509Certificate2Collection Authorities, TlsFailure? Truncation)
 {
     /// <summary>The server certificate and the intermediate ones that are sent with it.</summary>
     public X509Certificate2[] ServerChain => ChainOf(Server);
@@ -16,5 +17,6 @@ internal sealed record TlsCredentials(SslStreamCertificateContext? Server, SslSt
     /// <summary>The separate client certificate and its intermediate ones; empty without one.</summary>
     public X509Certificate2[] ClientChain => Client == Server ? [] : ChainOf(Client);
 
-    private static X509Certificate2[] ChainOf(SslStreamCertificateContext? context) => context is null ? [] : [context.TargetCertificate, .. context.IntermediateCertificates];
+    private static X509Certificate2[] ChainOf(SslStreamCertificateContext? context) =>
+        context is null ? [] : [context.TargetCertificate, .. context.IntermediateCertificates];
 }

@@ -6,8 +6,14 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>TLS over another <see cref="SocketIo"/>. A server's handshake runs on the thread pool with a timeout, before any data is received or sent; output waits for it. After that everything runs on the socket's own threads.</summary>
-/// <remarks>It uses .NET's <see cref="SslStream"/>. Calling OpenSSL directly would support more of its configuration (DH parameters, HIGH:!aNULL), but we would have to keep that code secure.</remarks>
+/// <summary>
+/// TLS over another <see cref="SocketIo"/>. A server's handshake runs on the thread pool with a timeout, before any data is received or sent; output waits for
+/// it. After that everything runs on the socket's own threads.
+/// </summary>
+/// <remarks>
+/// It uses .NET's <see cref="SslStream"/>. Calling OpenSSL directly would support more of its configuration (DH parameters, HIGH:!aNULL), but we would have to
+/// keep that code secure.
+/// </remarks>
 internal sealed class TlsIo : SocketIo
 {
     /// <summary>Segments shorter than this are joined before they are encrypted, because each write costs a TLS record.</summary>
@@ -247,14 +253,18 @@ internal sealed class TlsIo : SocketIo
         return _gathered.AsMemory(0, length);
     }
 
-    /// <summary>Whether the sender has to wait; it is notified when the handshake is done. The flag is set before the check, so that the notification cannot be missed.</summary>
+    /// <summary>
+    /// Whether the sender has to wait; it is notified when the handshake is done. The flag is set before the check, so that the notification cannot be missed.
+    /// </summary>
     private bool WaitsForHandshake()
     {
         Interlocked.Exchange(ref _sendWaits, 1);
         return !_isEstablished || Interlocked.Exchange(ref _sendWaits, 0) == 0;
     }
 
-    /// <summary>Runs the handshake on the thread pool: signing takes about as long as a thousand commands, and would delay the socket thread's other clients.</summary>
+    /// <summary>
+    /// Runs the handshake on the thread pool: signing takes about as long as a thousand commands, and would delay the socket thread's other clients.
+    /// </summary>
     private void BeginHandshake() => ThreadPool.UnsafeQueueUserWorkItem(static io => _ = io.HandshakeAsync(), this, preferLocal: false);
 
     private async Task HandshakeAsync()

@@ -8,7 +8,8 @@ internal static class TlsProtocols
 {
     /// <summary>The TLS 1.2 ciphers to offer if only TLS 1.3 suites are configured: those with forward secrecy and authenticated encryption.</summary>
     private const string DefaultCiphers =
-        "ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305:ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256";
+        "ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305:ECDHE-ECDSA-AES128-GCM-SHA256:"
+            + "ECDHE-RSA-AES128-GCM-SHA256";
 
     private const string DefaultCipherSuites = "TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256";
 
@@ -79,7 +80,8 @@ internal static class TlsProtocols
         }
 
         var exchange = Array.Find(["ECDHE-ECDSA-", "ECDHE-RSA-", "DHE-RSA-"], prefix => name.StartsWith(prefix, StringComparison.Ordinal)) ?? "";
-        var cipher = name[exchange.Length..].Replace("AES128", "AES_128", StringComparison.Ordinal).Replace("AES256", "AES_256", StringComparison.Ordinal).Replace('-', '_');
+        var cipher = name[exchange.Length..].Replace("AES128", "AES_128", StringComparison.Ordinal).Replace("AES256", "AES_256", StringComparison.Ordinal)
+            .Replace('-', '_');
         if (cipher == "CHACHA20_POLY1305")
         {
             cipher += "_SHA256";

@@ -2,7 +2,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>Decides whether loaded credentials may replace those in use. Only what has changed is judged, so an expired certificate does not block a change of the authorities.</summary>
+/// <summary>
+/// Decides whether loaded credentials may replace those in use. Only what has changed is judged, so an expired certificate does not block a change of the
+/// authorities.
+/// </summary>
 internal static class TlsReloadCheck
 {
     /// <summary>Returns whether any certificate differs.</summary>

@@ -4,7 +4,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>TLS over one socket. A client session is created with its handshake done; for a server session <see cref="TlsIo"/> runs it when the client's first bytes arrive.</summary>
+/// <summary>
+/// TLS over one socket. A client session is created with its handshake done; for a server session <see cref="TlsIo"/> runs it when the client's first bytes
+/// arrive.
+/// </summary>
 public sealed class TlsSession : IDisposable
 {
     private readonly TlsContext _context;

@@ -34,14 +34,17 @@ internal sealed class CertificateExpiry(TlsContext tls, ILog log)
             }
 
             _warned[kind] = (expiresAt, now + PauseAt(expiresAt - now));
-            var advice = kind == "authority" ? "Replace it, or remove it from the trusted authorities if nothing uses it" : "Replace its files; no restart is needed";
+            var advice = kind == "authority"
+                ? "Replace it, or remove it from the trusted authorities if nothing uses it"
+                : "Replace its files; no restart is needed";
             if (now < expiresAt)
             {
                 log.Warning("The {0} certificate '{1}' expires at {2:u}. {3}", kind, certificate.Subject, expiresAt, advice);
             }
             else
             {
-                log.Error("The {0} certificate '{1}' expired at {2:u}, and new connections that depend on it fail. {3}", kind, certificate.Subject, expiresAt, advice);
+                log.Error("The {0} certificate '{1}' expired at {2:u}, and new connections that depend on it fail. {3}", kind, certificate.Subject,
+                    expiresAt, advice);
             }
         }
     }

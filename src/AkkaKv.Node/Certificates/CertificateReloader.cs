@@ -6,7 +6,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Certificates;
 
-/// <summary>Reloads a <see cref="TlsContext"/> when its files change, all files or none, and checks the certificates for expiry. Safe from any thread.</summary>
+/// <summary>
+/// Reloads a <see cref="TlsContext"/> when its files change, all files or none, and checks the certificates for expiry. Safe from any thread.
+/// </summary>
 /// <param name="tls">The certificates in use.</param>
 /// <param name="passwords">The files of the keys' passwords.</param>
 /// <param name="watcher">Polls the files.</param>
@@ -115,12 +117,14 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
 
     private void LogReload(bool trustedItself)
     {
-        log.Info("Reloaded the TLS certificates: {0}", string.Join(", ", _expiry.Describe(machine.Clock.UtcNow).Select(certificate => $"{certificate.Kind} valid until {certificate.ExpiresAt:u}")));
+        log.Info("Reloaded the TLS certificates: {0}",
+            string.Join(", ", _expiry.Describe(machine.Clock.UtcNow).Select(certificate => $"{certificate.Kind} valid until {certificate.ExpiresAt:u}")));
 
         // Accept the certificate anyway: the authorities may be meant only for clients, and a removed authority must stop being trusted.
         if (trustedItself && !tls.TrustsOwnCertificate())
         {
-            log.Warning("{0} is not issued by a trusted authority, so processes with the same authorities refuse it. Add its authority or its intermediate certificates", tls.Settings.CertFile);
+            log.Warning("{0} is not issued by a trusted authority, so processes with the same authorities refuse it. "
+                + "Add its authority or its intermediate certificates", tls.Settings.CertFile);
         }
     }
 }

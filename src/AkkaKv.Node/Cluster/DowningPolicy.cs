@@ -1,7 +1,11 @@
 namespace AkkaKv.Node.Cluster;
 
 /// <summary>Decides which members are removed: those that no node on this side of a partition reaches. A node never removes itself.</summary>
-/// <remarks>Membership decides nothing about data, so both sides of a partition may keep running; <see cref="SeedWatch"/> merges them afterwards. The side with the majority of sentinels acts first. By the time the other side acts, its gossip is ignored, so a partition that heals at that moment cannot down the members that serve clients.</remarks>
+/// <remarks>
+/// Membership decides nothing about data, so both sides of a partition may keep running; <see cref="SeedWatch"/> merges them afterwards. The side with the
+/// majority of sentinels acts first. By the time the other side acts, its gossip is ignored, so a partition that heals at that moment cannot down the members
+/// that serve clients.
+/// </remarks>
 /// <param name="stableAfterMs">How long a member must be unreachable before the side with the majority of sentinels removes it.</param>
 internal sealed class DowningPolicy(long stableAfterMs)
 {

@@ -6,7 +6,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>A file in a seed node's directory that lists the members it last knew. If all seed nodes are killed at once, they use these addresses to rejoin the cluster that kept running, instead of forming a second one.</summary>
+/// <summary>
+/// A file in a seed node's directory that lists the members it last knew. If all seed nodes are killed at once, they use these addresses to rejoin the cluster
+/// that kept running, instead of forming a second one.
+/// </summary>
 /// <param name="disk">The disk.</param>
 /// <param name="directory">The node's directory.</param>
 internal sealed class FormerMembers(IDisk disk, string directory)
@@ -22,7 +25,9 @@ internal sealed class FormerMembers(IDisk disk, string directory)
     {
         try
         {
-            return _file.Read() is { } bytes ? [.. Encoding.UTF8.GetString(bytes).Split('\n', StringSplitOptions.TrimEntries).Take(CountMax).Select(Parse).OfType<HostPort>()] : [];
+            return _file.Read() is { } bytes
+                ? [.. Encoding.UTF8.GetString(bytes).Split('\n', StringSplitOptions.TrimEntries).Take(CountMax).Select(Parse).OfType<HostPort>()]
+                : [];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -6,7 +6,9 @@ internal sealed class LogThrottle
     /// <summary>How long a repeated line is suppressed.</summary>
     public const long SilenceMs = 60_000;
 
-    /// <summary>The most distinct lines tracked. Further lines are dropped until old ones expire, so that unknown peers cannot fill the log or the memory.</summary>
+    /// <summary>
+    /// The most distinct lines tracked. Further lines are dropped until old ones expire, so that unknown peers cannot fill the log or the memory.
+    /// </summary>
     private const int CountMax = 256;
 
     private readonly Lock _gate = new();

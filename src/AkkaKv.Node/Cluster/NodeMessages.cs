@@ -7,7 +7,9 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>A message between the nodes of a cluster. The set is closed: <see cref="NodeMessageSerializer"/> lists every type.</summary>
 public abstract record NodeMessage;
 
-/// <summary>A message that a sentinel pushes to members. It can reach a process that has just taken over a member's address, before the two have exchanged cluster ids.</summary>
+/// <summary>
+/// A message that a sentinel pushes to members. It can reach a process that has just taken over a member's address, before the two have exchanged cluster ids.
+/// </summary>
 public abstract record SentinelNotice : NodeMessage
 {
     /// <summary>The sender's cluster id (see <see cref="ClusterIds"/>); empty in an answer to an announcement, and from earlier versions.</summary>
@@ -22,7 +24,9 @@ public abstract record SentinelNotice : NodeMessage
 /// <param name="MasterName">The name of the master that a data node belongs to.</param>
 public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host, int Port, string Id, string MasterName) : NodeMessage
 {
-    /// <summary>The <see cref="ClusterView.Digest"/> of the node's cluster view, so that sentinels send the view only when it differs. Null in a cluster without shards.</summary>
+    /// <summary>
+    /// The <see cref="ClusterView.Digest"/> of the node's cluster view, so that sentinels send the view only when it differs. Null in a cluster without shards.
+    /// </summary>
     public long? ViewDigest { get; init; }
 
     /// <summary>The cluster id that the node claims; see <see cref="ClusterIds"/>. Empty from routers and earlier versions.</summary>
@@ -31,14 +35,18 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>A data node's record of the slot map; null from other roles and from earlier versions.</summary>
     public DataNodeEvidence? Witness { get; init; }
 
-    /// <summary>Set by a data node that has just started, to request <see cref="SettingsUpdate"/> from another. It is a field rather than a message because earlier versions ignore unknown fields.</summary>
+    /// <summary>
+    /// Set by a data node that has just started, to request <see cref="SettingsUpdate"/> from another. It is a field rather than a message because earlier
+    /// versions ignore unknown fields.
+    /// </summary>
     public bool AsksForSettings { get; init; }
 
     /// <summary>The node's <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
     public string Zone { get; init; } = "";
 
     /// <summary><see cref="Witness"/>, with a data node of an earlier version treated as having recorded no slot map.</summary>
-    internal DataNodeEvidence? EffectiveWitness => Witness ?? (Roles.Contains(RoleNames.Data) ? new DataNodeEvidence(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
+    internal DataNodeEvidence? EffectiveWitness =>
+        Witness ?? (Roles.Contains(RoleNames.Data) ? new DataNodeEvidence(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }
 
 /// <summary>A master's answer to <see cref="NodeAnnouncement.AsksForSettings"/>.</summary>
@@ -63,7 +71,9 @@ public sealed record ShardsUpdate(SlotMap? Map, IReadOnlyList<Shard> Shards) : S
 
 /// <summary>A sentinel assigns an unassigned data node to a shard, or releases a node whose shard no longer has slots.</summary>
 /// <param name="ShardName">The shard; empty if the node is released.</param>
-/// <param name="Nodes">The shard's nodes, its master first. With an empty name: none, or the nodes that stay when a replica leaves a shard without a quorum.</param>
+/// <param name="Nodes">
+/// The shard's nodes, its master first. With an empty name: none, or the nodes that stay when a replica leaves a shard without a quorum.
+/// </param>
 public sealed record ShardAssignmentNotice(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelNotice;
 
 /// <summary>A sentinel sends a master the new member list of its quorum.</summary>
@@ -100,7 +110,9 @@ public sealed record RebalanceRequest(RebalanceMove Share, long Version) : NodeM
 /// <param name="Channel">The channel.</param>
 /// <param name="Payload">The message.</param>
 /// <param name="ShardName">The shard where the message was published.</param>
-/// <param name="AtReplica">Whether it was published on a replica. A message published on a master reaches that shard's replicas through the replication stream.</param>
+/// <param name="AtReplica">
+/// Whether it was published on a replica. A message published on a master reaches that shard's replicas through the replication stream.
+/// </param>
 public sealed record MessagePublished(byte[] Channel, byte[] Payload, string ShardName, bool AtReplica) : NodeMessage;
 
 /// <summary>A data node's state, pushed to the sentinels whenever it changes, and once a second.</summary>
@@ -132,7 +144,9 @@ public sealed record DataNodeStatus(
     public string? Zone { get; init; }
 }
 
-/// <summary>Reports that a data node is alive but too busy to answer PING. A thread that does not depend on the keyspace repeats it while the node stays busy.</summary>
+/// <summary>
+/// Reports that a data node is alive but too busy to answer PING. A thread that does not depend on the keyspace repeats it while the node stays busy.
+/// </summary>
 /// <param name="Host">The address that the node announces.</param>
 /// <param name="Port">The port that the node announces.</param>
 /// <param name="RunId">The node's run id.</param>
@@ -180,6 +194,9 @@ public sealed record OtherClusterNotice(int MemberCount) : NodeMessage
     public int Uid { get; init; }
 }
 
-/// <summary>Reports members that gossip marks as unreachable but that still exchange gossip with the sender. Earlier versions drop this message; see <see cref="DowningActor"/>.</summary>
+/// <summary>
+/// Reports members that gossip marks as unreachable but that still exchange gossip with the sender. Earlier versions drop this message; see
+/// <see cref="DowningActor"/>.
+/// </summary>
 /// <param name="Uids">The incarnations of those members.</param>
 public sealed record MembersReached(IReadOnlyList<int> Uids) : NodeMessage;

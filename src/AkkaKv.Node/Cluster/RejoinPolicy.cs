@@ -12,12 +12,17 @@ internal static class RejoinPolicy
     /// <summary>Answers needed while this node's join may not have reached every member. Gossip is slow on a busy machine.</summary>
     private const int AnswersWhileJoining = 30;
 
-    /// <summary>Whether this node was removed, given that a node it sees as a member does not see it as one. That node may simply not have seen the join yet.</summary>
+    /// <summary>
+    /// Whether this node was removed, given that a node it sees as a member does not see it as one. That node may simply not have seen the join yet.
+    /// </summary>
     /// <param name="answers">The number of consecutive answers from the other node.</param>
     /// <param name="isUp">Whether every member has seen this node join.</param>
     public static bool WasRemoved(int answers, bool isUp) => answers >= (isUp ? AnswersMin : AnswersWhileJoining);
 
-    /// <summary>Whether a removed node accepts its removal and rejoins. If not, it removes the other node instead: a side with few sentinels must not force the others to restart.</summary>
+    /// <summary>
+    /// Whether a removed node accepts its removal and rejoins. If not, it removes the other node instead: a side with few sentinels must not force the others
+    /// to restart.
+    /// </summary>
     /// <param name="own">The cluster as this node still sees it.</param>
     /// <param name="other">The cluster that removed this node.</param>
     public static bool AcceptsRemoval(ClusterRank own, ClusterRank other) => 2 * other.SentinelCount >= own.SentinelCount;

@@ -4,7 +4,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>The state that a node keeps when it rejoins the cluster with a new actor system. Each property has one writer, which stops before its successor reads it.</summary>
+/// <summary>
+/// The state that a node keeps when it rejoins the cluster with a new actor system. Each property has one writer, which stops before its successor reads it.
+/// </summary>
 public sealed class RejoinState
 {
     /// <summary>The view last sent to the keyspace and the router. It keeps a lagging sentinel from reverting them to an older map or master.</summary>

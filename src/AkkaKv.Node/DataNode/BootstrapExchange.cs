@@ -10,7 +10,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Exchanges bootstrap state between the nodes of a manually created cluster. It uses CLUSTER GATHER on the client ports, because the nodes have no other connection until the cluster starts.</summary>
+/// <summary>
+/// Exchanges bootstrap state between the nodes of a manually created cluster. It uses CLUSTER GATHER on the client ports, because the nodes have no other
+/// connection until the cluster starts.
+/// </summary>
 /// <param name="machine">The node's machine.</param>
 /// <param name="cluster">The node's current cluster state.</param>
 /// <param name="replication">Provides the TLS context and credentials for outgoing connections.</param>

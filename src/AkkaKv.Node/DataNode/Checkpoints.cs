@@ -8,7 +8,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Implements CHECKPOINT. A backup marks all masters and commits once all have answered. If no hold expired, no write after a mark was acknowledged before the last mark, so the marks form one consistent instant. Used on the keyspace's turn.</summary>
+/// <summary>
+/// Implements CHECKPOINT. A backup marks all masters and commits once all have answered. If no hold expired, no write after a mark was acknowledged before the
+/// last mark, so the marks form one consistent instant. Used on the keyspace's turn.
+/// </summary>
 /// <remarks>A hold delays replies in the <see cref="CommitGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.</remarks>
 internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine, ReplicationController replication, CommitGate gate) : ICheckpoints
 {
@@ -103,7 +106,8 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
         }
 
         var standing = replication.Quorum.MemberState;
-        var nodes = view.Shards.SelectMany(shard => shard.Nodes).Select(node => node.ToString()).Union(standing.Members).Union(session.IsRouted ? [standing.Name] : []).ToList();
+        var nodes = view.Shards.SelectMany(shard => shard.Nodes).Select(node => node.ToString()).Union(standing.Members)
+            .Union(session.IsRouted ? [standing.Name] : []).ToList();
         reply.Array(nodes.Count);
         foreach (var node in nodes)
         {
@@ -126,7 +130,8 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
         }
 
         var nowMs = engine.Server.TimestampNanoseconds / 1_000_000;
-        var unsettled = owned.SelectMany(range => Enumerable.Range(range.First, range.Count)).Where(slot => cluster.Holds(slot) || cluster.IsAwaited(slot, nowMs));
+        var unsettled = owned.SelectMany(range => Enumerable.Range(range.First, range.Count))
+            .Where(slot => cluster.Holds(slot) || cluster.IsAwaited(slot, nowMs));
         var excluded = SlotRange.Join(unsettled.Select(slot => new SlotRange(slot, slot)));
         return string.Join(',', SlotRange.Join(owned.SelectMany(range => range.Without(excluded))));
     }

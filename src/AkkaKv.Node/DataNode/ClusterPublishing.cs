@@ -22,7 +22,9 @@ internal sealed class ClusterPublishing(DataNodeContext context, CommandEngine e
         }
     }
 
-    /// <summary>Delivers a message published on another node. Router clients subscribe on one node of every shard, so here they get only this shard's messages.</summary>
+    /// <summary>
+    /// Delivers a message published on another node. Router clients subscribe on one node of every shard, so here they get only this shard's messages.
+    /// </summary>
     public void Receive(MessagePublished message)
     {
         if (message.ShardName == context.ShardName)

@@ -8,7 +8,9 @@ using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Implements CONFIG REWRITE: saves the settings changed since the start, in the node's own file or in the redis.conf that it was started with.</summary>
+/// <summary>
+/// Implements CONFIG REWRITE: saves the settings changed since the start, in the node's own file or in the redis.conf that it was started with.
+/// </summary>
 internal sealed class ConfigurationRewrite
 {
     private const string Users = "akkakv.gateway.users";
@@ -45,7 +47,8 @@ internal sealed class ConfigurationRewrite
     };
 
     /// <summary>A line in a redis.conf overrides the environment, so no line is added for a value that the next start must compute again.</summary>
-    private IEnumerable<RedisConfParameter> PresentValues() => RedisConfValues.Of(_engine.Settings, _engine.Definitions.GetUserLines(), RedisDefaults.CreateSettings())
+    private IEnumerable<RedisConfParameter> PresentValues() =>
+        RedisConfValues.Of(_engine.Settings, _engine.Definitions.GetUserLines(), RedisDefaults.CreateSettings())
         .Where(parameter => !ComesFromFile(ConfigTable.Find(parameter.Name)))
         .Select(parameter => FollowsContainer(parameter) ? parameter with { Lines = [parameter.Lines[0] with { IsDefault = true }] } : parameter);
 

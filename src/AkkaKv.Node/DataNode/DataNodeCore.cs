@@ -9,8 +9,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>
-/// The only owner of a node's data. It handles one message at a time, each in a turn, so nothing in the keyspace needs a lock. A turn ends by handing its writes to the replicas and the
-/// append-only file, and by sending the replies that need not wait for them.
+/// The only owner of a node's data. It handles one message at a time, each in a turn, so nothing in the keyspace needs a lock. A turn ends by handing its
+/// writes to the replicas and the append-only file, and by sending the replies that need not wait for them.
 /// </summary>
 internal sealed class DataNodeCore : ITurnRunner, IDisposable
 {
@@ -51,7 +51,10 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
     public void AwaitData(Action<Exception?> loaded) => _parts.Startup.Await(loaded);
 
     /// <summary>Handles a message in a turn of its own. Returns false if it is of no known type.</summary>
-    /// <remarks>A bug must not restart the actor, which would lose all data. The exception is logged, the client that triggered it is disconnected, and the node continues.</remarks>
+    /// <remarks>
+    /// A bug must not restart the actor, which would lose all data. The exception is logged, the client that triggered it is disconnected, and the node
+    /// continues.
+    /// </remarks>
     public bool Receive(object message)
     {
         if (message is RequestRound round)
@@ -192,7 +195,8 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
         var isBlank = _replication.Quorum is { Report.Epoch: 0, HasKeys: false };
 
         // Without a quorum, the replica may hold the only copy, unless it is still connected to the master named in the request.
-        var isDismissed = !_replication.Quorum.IsOn && _replication.IsMasterLinkUp && _replication.GetFacts().Master is { } master && request.Master == new ShardNode(master.Host, master.Port);
+        var isDismissed = !_replication.Quorum.IsOn && _replication.IsMasterLinkUp && _replication.GetFacts().Master is { } master
+            && request.Master == new ShardNode(master.Host, master.Port);
         return _engine.Slots.TryGiveUpAssignment(request.IsByOperator || isSurplus || isBlank || isDismissed);
     }
 

@@ -12,7 +12,10 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>Builds the parts of a data node and connects them.</summary>
-/// <remarks>The engine calls replication, saving and <see cref="ServerControl"/>, and those three call the engine. They are built first, and reach the later parts through this object, but never from their constructors.</remarks>
+/// <remarks>
+/// The engine calls replication, saving and <see cref="ServerControl"/>, and those three call the engine. They are built first, and reach the later parts
+/// through this object, but never from their constructors.
+/// </remarks>
 internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDisposable
 {
     private readonly IDisk _disk;
@@ -24,9 +27,11 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
         _disk = machine.Disk;
 
         var store = new Store(
-            settings.Get(Setting.Databases), settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : machine.Random.NextUInt64(), freesElsewhere: memory => machine.Workers.Run(memory.Dispose));
+            settings.Get(Setting.Databases), settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : machine.Random.NextUInt64(),
+            freesElsewhere: memory => machine.Workers.Run(memory.Dispose));
         var saving = new SavingContext(this, machine, context.Shell.Keyspace, log);
-        Replication = new ReplicationController(settings, setup.InForce, setup.Tls, context.Traffic, setup.Fence, new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log), this);
+        Replication = new ReplicationController(settings, setup.InForce, setup.Tls, context.Traffic, setup.Fence,
+            new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log), this);
         Persistence = new NodePersistence(saving, settings.Values, settings.DataFileDirectory);
         Aof = new NodeAof(saving, settings.Values, settings.DataFileDirectory, new CommitGate(machine.Clock, Replication.Quorum));
         Streams = new WriteStreams(Replication, Aof);

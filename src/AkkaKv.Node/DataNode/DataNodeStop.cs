@@ -7,8 +7,11 @@ using AkkaKv.Node.Saving.Aof;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Stops a data node: finishes work that must not be interrupted, ends the replication stream, saves the data, and waits for the replicas to catch up.</summary>
-internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine, ReplicationController replication, NodePersistence persistence, NodeAof aof, StartupLoad startup)
+/// <summary>
+/// Stops a data node: finishes work that must not be interrupted, ends the replication stream, saves the data, and waits for the replicas to catch up.
+/// </summary>
+internal sealed class DataNodeStop(
+    DataNodeContext context, CommandEngine engine, ReplicationController replication, NodePersistence persistence, NodeAof aof, StartupLoad startup)
 {
     private const long HandoverMaxMs = 2_000;
     private const long PollMs = 5;
@@ -141,7 +144,9 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
         return unsaved;
     }
 
-    /// <summary>As in Redis (<c>shutdown-timeout</c>), a master waits for its replicas: one of them is the next master, and should have every acknowledged write.</summary>
+    /// <summary>
+    /// As in Redis (<c>shutdown-timeout</c>), a master waits for its replicas: one of them is the next master, and should have every acknowledged write.
+    /// </summary>
     private void AnswerAfterReplicas(StopAnswer answer, IMailbox asker)
     {
         if (IsStopped && replication.HasLaggingReplica)

@@ -23,7 +23,8 @@ public static class EngineConfiguration
         engine.Set(Setting.ClusterEnabled, settings.Membership is not null || settings.AwaitedCluster is not null);
         engine.Set(Setting.Dir, Path.GetFullPath(settings.DataFileDirectory));
         engine.Set(Setting.QuorumNodes, string.Join(' ', settings.Replication.Quorum.Nodes));
-        engine.Set(Setting.ClientOutputBufferLimit, $"normal {Text(gateway.NormalOutput)} slave {Text(gateway.ReplicaOutput)} pubsub {Text(gateway.PubSubOutput)}");
+        engine.Set(
+            Setting.ClientOutputBufferLimit, $"normal {Text(gateway.NormalOutput)} slave {Text(gateway.ReplicaOutput)} pubsub {Text(gateway.PubSubOutput)}");
         engine.Set(Setting.LogLevel, settings.Log.Level switch
         {
             LogThreshold.Debug => "debug",

@@ -14,7 +14,9 @@ internal sealed class HasSuccessor
     public static readonly HasSuccessor Instance = new();
 }
 
-/// <summary>Asks the keyspace to prepare for shutdown: it saves its data if so configured, stops executing client requests, and answers <see cref="StopAnswer"/>.</summary>
+/// <summary>
+/// Asks the keyspace to prepare for shutdown: it saves its data if so configured, stops executing client requests, and answers <see cref="StopAnswer"/>.
+/// </summary>
 /// <param name="IsForced">Whether to stop even if the data cannot be saved. If false, the keyspace keeps serving in that case.</param>
 /// <param name="IsInterrupt">Whether the signal was SIGINT rather than SIGTERM. Ignored for a forced stop.</param>
 internal sealed record PrepareStop(bool IsForced, bool IsInterrupt = false)

@@ -2,7 +2,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Measures how long a message waits for the keyspace, which is the delay that clients see from one long command or many queued ones. One thread sends the probe and reads the result; the keyspace answers on its turn.</summary>
+/// <summary>
+/// Measures how long a message waits for the keyspace, which is the delay that clients see from one long command or many queued ones. One thread sends the
+/// probe and reads the result; the keyspace answers on its turn.
+/// </summary>
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
     /// <summary>Checks without a new turn before a probe is sent. By default the cron runs once for every two checks.</summary>

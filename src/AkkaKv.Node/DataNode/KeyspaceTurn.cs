@@ -46,7 +46,10 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
         _positionAtBegin = Commits.WriteOffset;
     }
 
-    /// <summary>Between two requests of a batch: brings <see cref="NowMs"/> up to date after slow commands. Otherwise a lock with a short TTL could expire before it is taken.</summary>
+    /// <summary>
+    /// Between two requests of a batch: brings <see cref="NowMs"/> up to date after slow commands. Otherwise a lock with a short TTL could expire before it is
+    /// taken.
+    /// </summary>
     public void RefreshTime()
     {
         if (Engine.CommandEndedAtNanoseconds - _timeReadAtNanoseconds >= TimeAgeMaxNanoseconds)
@@ -65,7 +68,10 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
         }
     }
 
-    /// <summary>Whether replies may acknowledge this turn's writes. False if the lease expired meanwhile, after a slow command or a process pause: another master may already have written, and these writes will be lost. With a quorum, <see cref="Commits"/> decides instead, and holds the replies until the next lease.</summary>
+    /// <summary>
+    /// Whether replies may acknowledge this turn's writes. False if the lease expired meanwhile, after a slow command or a process pause: another master may
+    /// already have written, and these writes will be lost. With a quorum, <see cref="Commits"/> decides instead, and holds the replies until the next lease.
+    /// </summary>
     public bool MayAnswer() => Engine.Propagation.Changes == _changesAtBegin || MayAnswerLate();
 
     /// <summary>Whether replies may acknowledge the writes of an earlier turn; see <see cref="MayAnswer"/>.</summary>

@@ -8,7 +8,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>MIGRATE's call to the target: sends the keys, reads the replies and posts the result to the keyspace. The client's timeout applies to each step, and only that client waits.</summary>
+/// <summary>
+/// MIGRATE's call to the target: sends the keys, reads the replies and posts the result to the keyspace. The client's timeout applies to each step, and only
+/// that client waits.
+/// </summary>
 internal static class MigrationTransfer
 {
     /// <summary>The longest reply to AUTH, SELECT or RESTORE that is read. A server's errors are shorter.</summary>
@@ -51,7 +54,10 @@ internal static class MigrationTransfer
         && retry.Replies.All(index => IsError(first.Replies[index]))
         && retry.Replies.Any(index => first.Replies[index].StartsWith("-ERR Bad data format", StringComparison.Ordinal));
 
-    /// <summary>Merges the retry's replies for the hashes into the first replies. A hash keeps its first error, and so is not deleted here, unless the retry stored it or got BUSYKEY.</summary>
+    /// <summary>
+    /// Merges the retry's replies for the hashes into the first replies. A hash keeps its first error, and so is not deleted here, unless the retry stored it
+    /// or got BUSYKEY.
+    /// </summary>
     private static MigrationResult Merge(ValkeyMigrationRetry retry, MigrationResult first, MigrationResult second, int preliminaries)
     {
         if (second.Replies.Take(preliminaries).Any(IsError))
@@ -79,7 +85,9 @@ internal static class MigrationTransfer
         { Stage: CallStage.Receiving } => new(Lines(outcome), MigrationFailure.Reading),
 
         // Redis notices a refused connection only when it writes.
-        { Stage: CallStage.Sending } or { Error: SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.ConnectionReset or SocketError.AddressNotAvailable } } =>
+        { Stage: CallStage.Sending }
+            or { Error: SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.ConnectionReset
+            or SocketError.AddressNotAvailable } } =>
             new([], MigrationFailure.Writing),
         _ => new([], MigrationFailure.Connecting),
     };

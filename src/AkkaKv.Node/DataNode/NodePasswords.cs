@@ -7,8 +7,13 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Applies a data node's configured passwords at the start, when a changed password replaces the saved ones, and whenever a password file changes.</summary>
-/// <remarks>CONFIG REWRITE and ACL SAVE write the default user with its passwords, which then override <c>gateway.password</c>. So the node records which password was configured at the time of the save. A redis.conf is the operator's own file, and is read as Redis reads it.</remarks>
+/// <summary>
+/// Applies a data node's configured passwords at the start, when a changed password replaces the saved ones, and whenever a password file changes.
+/// </summary>
+/// <remarks>
+/// CONFIG REWRITE and ACL SAVE write the default user with its passwords, which then override <c>gateway.password</c>. So the node records which password was
+/// configured at the time of the save. A redis.conf is the operator's own file, and is read as Redis reads it.
+/// </remarks>
 internal sealed class NodePasswords(DataNodeContext context, CommandEngine engine) : IDisposable
 {
     private const string Password = "akkakv.gateway.password";
@@ -26,7 +31,10 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
 
     private bool IsDefaultUserKept => Settings.Rewritten.Contains($"akkakv.gateway.users.{DefaultUser}.rules");
 
-    /// <summary>Applies the passwords before the first client is served. Returns whether saved passwords were replaced, in which case <see cref="SaveAgain"/> must be called.</summary>
+    /// <summary>
+    /// Applies the passwords before the first client is served. Returns whether saved passwords were replaced, in which case <see cref="SaveAgain"/> must be
+    /// called.
+    /// </summary>
     public bool Start()
     {
         // Leave out users from files that the server rewrites: those files differ between nodes even if no operator edited them.
@@ -56,7 +64,8 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
 
         if (engine.Settings.RequirePass.Length > 0 && !Passwords.IsRequirePassInForce)
         {
-            context.Log.Warning("{0} (requirepass) has no effect: the declared or saved rules of the user default override it. Change that user's password with ACL SETUSER", Password);
+            context.Log.Warning("{0} (requirepass) has no effect: the declared or saved rules of the user default override it. "
+                + "Change that user's password with ACL SETUSER", Password);
         }
 
         return isOutdated;
@@ -130,7 +139,9 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
         context.Log.Warning("{0} cannot be used, so a changed {1} may not replace the saved passwords: {2}", _record.FilePath, Password, problem.Message);
 
     private string MarkOf(string path) =>
-        Settings.SecretFileOf(path) is not null ? "file" : Settings.FingerprintOfDeclared(path) is var mark && mark != RewrittenSettings.FingerprintOf("") ? mark : "";
+        Settings.SecretFileOf(path) is not null
+            ? "file"
+            : Settings.FingerprintOfDeclared(path) is var mark && mark != RewrittenSettings.FingerprintOf("") ? mark : "";
 
     private void SetFromFile(string user, SecretPair passwords)
     {

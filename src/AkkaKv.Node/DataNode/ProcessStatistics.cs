@@ -46,7 +46,8 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
 
         var (collections, pauses) = machine.Process.Collections;
         return new ProcessCounters(
-            traffic.Received, traffic.Sent, _usage.ResidentBytes, _usage.ManagedBytes, _usage.UserTime.TotalSeconds, _usage.SystemTime.TotalSeconds, collections, pauses, traffic.Receives, traffic.Sends);
+            traffic.Received, traffic.Sent, _usage.ResidentBytes, _usage.ManagedBytes, _usage.UserTime.TotalSeconds, _usage.SystemTime.TotalSeconds,
+            collections, pauses, traffic.Receives, traffic.Sends);
     }
 
     /// <summary>The certificates in force.</summary>
@@ -58,5 +59,6 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
 
     /// <summary>The serial number is written as by OpenSSL, without the zero byte that keeps it positive.</summary>
     private static CertificateFacts? Describe(X509Certificate2? certificate) => certificate is null ? null : new(
-        certificate.SerialNumber is ['0', '0', _, ..] padded ? padded[2..] : certificate.SerialNumber, new DateTimeOffset(certificate.NotAfter.ToUniversalTime()).ToUnixTimeSeconds());
+        certificate.SerialNumber is ['0', '0', _, ..] padded ? padded[2..] : certificate.SerialNumber,
+        new DateTimeOffset(certificate.NotAfter.ToUniversalTime()).ToUnixTimeSeconds());
 }

@@ -8,13 +8,16 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Applies the role that the sentinels give this node (<see cref="RolePolicy"/> decides), and refuses clients until the node has both its data and its role.</summary>
+/// <summary>
+/// Applies the role that the sentinels give this node (<see cref="RolePolicy"/> decides), and refuses clients until the node has both its data and its role.
+/// </summary>
 internal sealed class RoleChanges(DataNodeContext context, ReplicationController replication, StartupLoad startup, ServerControl server)
 {
     private readonly long _createdAtMs = context.Machine.Clock.UnixMs();
     private readonly RolePolicy _agreement = new(
         context.ShardName,
-        startsAsMaster: context.Settings.Cluster.Enabled && context.Settings.Replication.ReplicaOf is null && context.Settings.Replication.RoleWait > TimeSpan.Zero,
+        startsAsMaster: context.Settings.Cluster.Enabled && context.Settings.Replication.ReplicaOf is null
+            && context.Settings.Replication.RoleWait > TimeSpan.Zero,
         context.MonotonicMs + (long)context.Settings.Replication.RoleWait.TotalMilliseconds);
 
     /// <inheritdoc cref="RolePolicy.Promoted"/>
@@ -69,11 +72,13 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
                 context.Log.Info("The sentinels confirm this node as the master, epoch {0}", change.ConfigEpoch);
                 break;
             case RoleDecision.TakeRole:
-                context.Log.Info("The sentinels name this node as the master, epoch {0}: it was promoted after its configuration was written", change.ConfigEpoch);
+                context.Log.Info(
+                    "The sentinels name this node as the master, epoch {0}: it was promoted after its configuration was written", change.ConfigEpoch);
                 replication.ReplicaOf(null, 0);
                 break;
             case RoleDecision.Follow:
-                context.Log.Info("The sentinels name {0} as the master, epoch {1}: this node follows it", new HostPort(change.Host, change.Port), change.ConfigEpoch);
+                context.Log.Info(
+                    "The sentinels name {0} as the master, epoch {1}: this node follows it", new HostPort(change.Host, change.Port), change.ConfigEpoch);
                 replication.ReplicaOf(change.Host, change.Port);
                 break;
         }

@@ -18,8 +18,15 @@ internal enum RoleDecision
     TakeRole,
 }
 
-/// <summary>Keeps a data node from acting as a master that the sentinels have replaced. A node that starts as a master serves no clients until a sentinel confirms it, or until a timeout passes without a notice from any sentinel. A master that learns of a newer master, after a pause or a partition, steps down at once.</summary>
-/// <remarks>The sentinels point replicas at a new master in the order that parallel-syncs requires. This class corrects only a replica that has just started, because its configuration may name an old master. The same applies to a master that starts as a replica: after all nodes of a shard restart, two of them could otherwise follow each other. Time is monotonic milliseconds.</remarks>
+/// <summary>
+/// Keeps a data node from acting as a master that the sentinels have replaced. A node that starts as a master serves no clients until a sentinel confirms it,
+/// or until a timeout passes without a notice from any sentinel. A master that learns of a newer master, after a pause or a partition, steps down at once.
+/// </summary>
+/// <remarks>
+/// The sentinels point replicas at a new master in the order that parallel-syncs requires. This class corrects only a replica that has just started, because
+/// its configuration may name an old master. The same applies to a master that starts as a replica: after all nodes of a shard restart, two of them could
+/// otherwise follow each other. Time is monotonic milliseconds.
+/// </remarks>
 /// <param name="masterName">The name under which the sentinels watch this node's master.</param>
 /// <param name="startsAsMaster">Whether the configuration makes the node a master.</param>
 /// <param name="deadline">The time at which the node stops waiting for a sentinel.</param>
@@ -32,7 +39,10 @@ internal sealed class RolePolicy(string masterName, bool startsAsMaster, long de
     /// <summary>Whether the node still waits for a sentinel's confirmation before it serves.</summary>
     public bool IsPending { get; private set; } = startsAsMaster;
 
-    /// <summary>Records that a command promoted this node. The command carries no epoch. Without this record, a node that has had no sentinel notice yet could take a delayed notice of the previous master as new, and follow the master that it has just replaced.</summary>
+    /// <summary>
+    /// Records that a command promoted this node. The command carries no epoch. Without this record, a node that has had no sentinel notice yet could take a
+    /// delayed notice of the previous master as new, and follow the master that it has just replaced.
+    /// </summary>
     /// <param name="host">The host of the node's previous master.</param>
     /// <param name="port">That master's port.</param>
     public void Promoted(string host, int port) => _promotedFrom = (host, port);

@@ -25,7 +25,8 @@ namespace AkkaKv.Node.DataNode;
 /// <param name="desk">Answers clients during a long script.</param>
 /// <param name="tls">The certificates.</param>
 /// <param name="parts">The parts that are built after the engine.</param>
-internal sealed class ServerControl(DataNodeContext context, NodePersistence persistence, NodeAof aof, ReplicationController replication, BusyScriptResponder desk, TlsContext tls, DataNodeParts parts)
+internal sealed class ServerControl(DataNodeContext context, NodePersistence persistence, NodeAof aof, ReplicationController replication,
+    BusyScriptResponder desk, TlsContext tls, DataNodeParts parts)
     : IServerControl
 {
     private readonly IClock _clock = context.Machine.Clock;
@@ -130,7 +131,8 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public void PublishElsewhere(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => parts.Publishing.Send(channel, message);
 
     /// <inheritdoc/>
-    public string? MoveSlots(IReadOnlyList<(IReadOnlyList<SlotRange> Slots, string ShardName)> moves, bool joinsWaiting) => parts.Mover?.Move(moves, joinsWaiting);
+    public string? MoveSlots(IReadOnlyList<(IReadOnlyList<SlotRange> Slots, string ShardName)> moves, bool joinsWaiting) =>
+        parts.Mover?.Move(moves, joinsWaiting);
 
     /// <inheritdoc/>
     public bool IsMoving(int slot) => parts.Mover?.IsMoving(slot) ?? false;
@@ -157,10 +159,12 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public void AskForRole(string masterHost, int masterPort) => parts.Mover?.AskForRole(new ShardNode(masterHost, masterPort));
 
     /// <inheritdoc/>
-    public void ChangeAssignment(string shardName, IReadOnlyList<ShardNode> nodes) => context.Shell.Placement.Post(new OperatorAssignment(new ShardAssignmentNotice(shardName, nodes)));
+    public void ChangeAssignment(string shardName, IReadOnlyList<ShardNode> nodes) =>
+        context.Shell.Placement.Post(new OperatorAssignment(new ShardAssignmentNotice(shardName, nodes)));
 
     /// <inheritdoc/>
-    public void ForwardToSuccessor(SuccessorRequest late) => LateRequestTransfer.Begin(context.Machine, late, replication.Upstream!, replication.Credentials, replication.OutgoingTls, context.Shell.Keyspace);
+    public void ForwardToSuccessor(SuccessorRequest late) =>
+        LateRequestTransfer.Begin(context.Machine, late, replication.Upstream!, replication.Credentials, replication.OutgoingTls, context.Shell.Keyspace);
 
     /// <inheritdoc/>
     public bool BeginMigration(Migration migration)

@@ -9,7 +9,8 @@ namespace AkkaKv.Node.DataNode;
 
 /// <summary>Applies the settings whose effects lie outside of the engine, at the start and after CONFIG SET.</summary>
 internal sealed class SettingChanges(
-    DataNodeContext context, NodePasswords passwords, KeyspaceTurn turn, TlsParameters tls, ReplicationController replication, NodePersistence persistence, NodeAof aof, StatusReports status)
+    DataNodeContext context, NodePasswords passwords, KeyspaceTurn turn, TlsParameters tls, ReplicationController replication, NodePersistence persistence,
+    NodeAof aof, StatusReports status)
 {
     private readonly SettingEffects _effects = new(turn.Engine.Settings);
     private readonly HashSet<ConfigParameter> _namedInLog = [];

@@ -5,7 +5,11 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>The hash seed that all shards of a cluster share, so that an HSCAN, SSCAN or ZSCAN cursor stays valid when its key moves to another shard. The seed must be unpredictable, so it is derived from the cluster's secret. The derivation is slow on purpose: every snapshot contains the seed, which must not help to guess the secret.</summary>
+/// <summary>
+/// The hash seed that all shards of a cluster share, so that an HSCAN, SSCAN or ZSCAN cursor stays valid when its key moves to another shard. The seed must be
+/// unpredictable, so it is derived from the cluster's secret. The derivation is slow on purpose: every snapshot contains the seed, which must not help to guess
+/// the secret.
+/// </summary>
 internal static class SharedHashSeed
 {
     private const int Iterations = 100_000;
@@ -22,7 +26,8 @@ internal static class SharedHashSeed
             return last.Seed;
         }
 
-        var bytes = Rfc2898DeriveBytes.Pbkdf2(secret, Encoding.UTF8.GetBytes($"hash seed of {cluster.Name}"), Iterations, HashAlgorithmName.SHA256, sizeof(ulong));
+        var bytes = Rfc2898DeriveBytes.Pbkdf2(
+            secret, Encoding.UTF8.GetBytes($"hash seed of {cluster.Name}"), Iterations, HashAlgorithmName.SHA256, sizeof(ulong));
         return (_last = new Derivation(secret, cluster.Name, BinaryPrimitives.ReadUInt64BigEndian(bytes))).Seed;
     }
 

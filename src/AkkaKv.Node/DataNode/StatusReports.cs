@@ -7,7 +7,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Reports the node's status to the sentinels on every change, including the offset, so that they choose a master by current offsets. The report is also repeated periodically, because messages may be lost.</summary>
+/// <summary>
+/// Reports the node's status to the sentinels on every change, including the offset, so that they choose a master by current offsets. The report is also
+/// repeated periodically, because messages may be lost.
+/// </summary>
 internal sealed class StatusReports(DataNodeContext context, CommandEngine engine, ReplicationController replication)
 {
     private DataNodeStatus? _reported;

@@ -4,7 +4,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Applies the TLS parameters of CONFIG SET. Related parameters, such as a certificate and its key, take effect together at the end of the command.</summary>
+/// <summary>
+/// Applies the TLS parameters of CONFIG SET. Related parameters, such as a certificate and its key, take effect together at the end of the command.
+/// </summary>
 internal sealed class TlsParameters(TlsContext tls)
 {
     private const string Prefix = "tls-";
@@ -13,9 +15,12 @@ internal sealed class TlsParameters(TlsContext tls)
 
     /// <summary>Notes that a parameter was set or rolled back, if it is a TLS parameter.</summary>
     public void Touch(ConfigParameter parameter) =>
-        _isTouched |= parameter.Name.StartsWith(Prefix, StringComparison.Ordinal) && parameter != Setting.TlsReplication && parameter != Setting.TlsReloadSeconds;
+        _isTouched |= parameter.Name.StartsWith(Prefix, StringComparison.Ordinal) && parameter != Setting.TlsReplication
+            && parameter != Setting.TlsReloadSeconds;
 
-    /// <summary>Reloads the TLS files at the end of a CONFIG SET that changed a TLS parameter. Returns an error text, in which case nothing has changed, or null.</summary>
+    /// <summary>
+    /// Reloads the TLS files at the end of a CONFIG SET that changed a TLS parameter. Returns an error text, in which case nothing has changed, or null.
+    /// </summary>
     public string? Apply(ServerSettings inForce)
     {
         if (!_isTouched)

@@ -3,7 +3,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Measures the keyspace's turns, during which all clients wait, for INFO's <c>turn_max_usec</c> and <c>eventloop_*</c>. While <c>latency-monitor-threshold</c> is set it also measures each turn's processor time, which costs a system call. A long turn with little processor time was delayed by the machine.</summary>
+/// <summary>
+/// Measures the keyspace's turns, during which all clients wait, for INFO's <c>turn_max_usec</c> and <c>eventloop_*</c>. While <c>latency-monitor-threshold</c>
+/// is set it also measures each turn's processor time, which costs a system call. A long turn with little processor time was delayed by the machine.
+/// </summary>
 internal sealed class TurnClock(CommandEngine engine, IClock clock, IProcess process)
 {
     private long _begunAt;

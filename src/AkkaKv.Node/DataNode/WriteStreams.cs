@@ -5,7 +5,10 @@ using AkkaKv.Node.Saving.Aof;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Sends propagated writes to the replicas and the append-only file. A replica forwards its master's stream separately, so the commands that it executes go only to its file.</summary>
+/// <summary>
+/// Sends propagated writes to the replicas and the append-only file. A replica forwards its master's stream separately, so the commands that it executes go
+/// only to its file.
+/// </summary>
 internal sealed class WriteStreams(ReplicationController replication, NodeAof aof) : IReplicationStream
 {
     /// <summary>The time of the turn, Unix milliseconds.</summary>

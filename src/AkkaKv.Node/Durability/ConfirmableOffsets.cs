@@ -1,6 +1,8 @@
 namespace AkkaKv.Node.Durability;
 
-/// <summary>How much of its master's stream a replica may confirm. The keyspace writes the offsets; the link to the master reads them on its own thread.</summary>
+/// <summary>
+/// How much of its master's stream a replica may confirm. The keyspace writes the offsets; the link to the master reads them on its own thread.
+/// </summary>
 internal sealed class ConfirmableOffsets(ShardQuorum quorum)
 {
     private long _kept = long.MaxValue;
@@ -13,13 +15,17 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
     /// <summary>The replication offset up to which this node has fsynced the stream; null without an append-only file. Safe from any thread.</summary>
     public long? Fsynced => Volatile.Read(ref _fsynced) is var offset and >= 0 ? offset : null;
 
-    /// <summary>The highest offset that this node may confirm to its master: unlimited without an append-only file, -1 if it may confirm nothing. Safe from any thread.</summary>
+    /// <summary>
+    /// The highest offset that this node may confirm to its master: unlimited without an append-only file, -1 if it may confirm nothing. Safe from any thread.
+    /// </summary>
     public long Kept => quorum.MayConfirm ? Volatile.Read(ref _kept) : -1;
 
     /// <summary>Whether the master's clients wait for this node's confirmations. Safe from any thread.</summary>
     public bool HasQuorum => quorum.IsOn;
 
-    /// <summary>With a quorum, sets the offset up to which the append-only file has the stream; null without such a file. Returns whether the offset has changed.</summary>
+    /// <summary>
+    /// With a quorum, sets the offset up to which the append-only file has the stream; null without such a file. Returns whether the offset has changed.
+    /// </summary>
     public bool SetKept(long? offset)
     {
         var kept = offset ?? long.MaxValue;
@@ -45,7 +51,10 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
         return true;
     }
 
-    /// <summary>Resets the fsynced offset after a snapshot has replaced the data in memory. This cannot wait for <see cref="SetFsynced"/> at the end of the turn, because the link may send a confirmation before that.</summary>
+    /// <summary>
+    /// Resets the fsynced offset after a snapshot has replaced the data in memory. This cannot wait for <see cref="SetFsynced"/> at the end of the turn,
+    /// because the link may send a confirmation before that.
+    /// </summary>
     public void DataReplaced()
     {
         if (Fsynced is not null)

@@ -40,7 +40,8 @@ internal sealed class DeclaredMembers(QuorumSettings settings)
         var isLending = mayLend && declared.Count >= Math.Max(ZonePlanner.LenderMembersMin, settings.NodesMin - 1);
         if (declared.Count < settings.NodesMin && settings.IsOn && !isLending)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"the quorum needs at least {settings.NodesMin} data nodes (akkakv.replication.quorum.min-nodes)");
+            return string.Create(
+                CultureInfo.InvariantCulture, $"the quorum needs at least {settings.NodesMin} data nodes (akkakv.replication.quorum.min-nodes)");
         }
 
         Names = declared;

@@ -2,7 +2,9 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>Ticks a master's <see cref="QuorumLeadership"/>, requests a newer epoch when it needs one, and logs why it cannot serve. Used on the keyspace's turn.</summary>
+/// <summary>
+/// Ticks a master's <see cref="QuorumLeadership"/>, requests a newer epoch when it needs one, and logs why it cannot serve. Used on the keyspace's turn.
+/// </summary>
 internal sealed class LeadershipMonitor
 {
     /// <summary>Members usually connect within this time, so no warning is logged earlier.</summary>
@@ -22,14 +24,16 @@ internal sealed class LeadershipMonitor
         leadership?.Tick(now);
         if (leadership is { EpochNeeded: > 0 and var needed } && fence?.Current is { IsMaster: true } term && term.Epoch < needed)
         {
-            log.Warning("The sentinels granted epoch {0}, which the data nodes may have used already. This master asks for epoch {1}", leadership.Epoch, needed);
+            log.Warning(
+                "The sentinels granted epoch {0}, which the data nodes may have used already. This master asks for epoch {1}", leadership.Epoch, needed);
             fence.BeginTerm(term.RunId, isMaster: true, needed);
         }
 
         var isCutOff = leadership is { IsCutOff: true };
         if (isCutOff && !_wasCutOff)
         {
-            log.Warning("This master does not hear from a majority of its data nodes. The sentinels replace it if the others can serve without it. Check those nodes and the network to them");
+            log.Warning("This master does not hear from a majority of its data nodes. The sentinels replace it if the others can serve without it. "
+                + "Check those nodes and the network to them");
         }
 
         _wasCutOff = isCutOff;
@@ -39,7 +43,8 @@ internal sealed class LeadershipMonitor
         if (isUnproven && !_isUnprovenLogged)
         {
             log.Warning(
-                "The data nodes have a history that the sentinels do not remember. This master waits for a majority that has all its files, or for all data nodes. "
+                "The data nodes have a history that the sentinels do not remember. This master waits for a majority that has all its files, "
+                    + "or for all data nodes. "
                 + "Start the missing nodes; if they are gone for good, see SENTINEL ACCEPT-DATA-LOSS <master-name> DRYRUN");
         }
 

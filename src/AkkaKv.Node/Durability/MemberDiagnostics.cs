@@ -3,7 +3,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>Records what the quorum members have reported to their master during one lease. It is only for diagnostics: it explains why the master waits, and detects a member that has lost confirmed writes.</summary>
+/// <summary>
+/// Records what the quorum members have reported to their master during one lease. It is only for diagnostics: it explains why the master waits, and detects a
+/// member that has lost confirmed writes.
+/// </summary>
 internal sealed class MemberDiagnostics
 {
     /// <summary>A member whose PSYNC is refused retries well within this time.</summary>
@@ -12,7 +15,10 @@ internal sealed class MemberDiagnostics
     private readonly Dictionary<string, Member> _byName = new(StringComparer.Ordinal);
     private readonly Dictionary<long, Member> _byConnection = [];
 
-    /// <summary>Records a member's request for the stream. If the member claims to have lost nothing but is behind the offset that it confirmed earlier, returns that offset; otherwise null.</summary>
+    /// <summary>
+    /// Records a member's request for the stream. If the member claims to have lost nothing but is behind the offset that it confirmed earlier, returns that
+    /// offset; otherwise null.
+    /// </summary>
     public long? RecordRequest(QuorumMemberHello statement, long nowMs)
     {
         var confirmed = _byName.GetValueOrDefault(statement.Name)?.Confirmed;
@@ -66,7 +72,8 @@ internal sealed class MemberDiagnostics
         var advice = connected.Count < members.Count ? "Start the others; if their data are gone, send" : "Send";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{count}, but {string.Join(" and ", inDoubt)} may have lost writes, and {majority} nodes that lost none are needed. {advice} a sentinel {acceptLoss} to continue with the data that are left");
+            $"{count}, but {string.Join(" and ", inDoubt)} may have lost writes, and {majority} nodes that lost none are needed. "
+                + $"{advice} a sentinel {acceptLoss} to continue with the data that are left");
     }
 
     private bool IsConnected(string name, long nowMs) =>

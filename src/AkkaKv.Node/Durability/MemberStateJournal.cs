@@ -4,12 +4,12 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.Durability;
 
 /// <summary>
-/// Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed. Used on the keyspace's turn, except
-/// <see cref="MayConfirm"/>.
+/// Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed.
+/// Used on the keyspace's turn, except <see cref="MayConfirm"/>.
 /// </summary>
 /// <remarks>
-/// The file must be true whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger one is written only when the data files have caught up.
-/// While the file claims too much and cannot be replaced, the node confirms nothing.
+/// The file must be true whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger one is written only
+/// when the data files have caught up. While the file claims too much and cannot be replaced, the node confirms nothing.
 /// </remarks>
 /// <param name="standing">The member state to persist.</param>
 /// <param name="history">The node's replication history.</param>
@@ -17,7 +17,8 @@ namespace AkkaKv.Node.Durability;
 /// <param name="boot">The machine's boot id. If it is empty, a node that was killed counts again only when a master has readmitted it.</param>
 /// <param name="text">Builds the log messages.</param>
 /// <param name="log">The log.</param>
-internal sealed class MemberStateJournal(QuorumMemberState standing, ReplicationHistory history, QuorumFile file, string boot, MemberStateMessages text, ILog log)
+internal sealed class MemberStateJournal(
+    QuorumMemberState standing, ReplicationHistory history, QuorumFile file, string boot, MemberStateMessages text, ILog log)
 {
     private const long RetryEveryMs = 1_000;
     private const int EarlierMax = 8;
@@ -57,7 +58,10 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
     /// <summary>Whether quorum.json is no longer true and cannot be replaced.</summary>
     public bool IsBlocked => _isBlocked;
 
-    /// <summary>Whether a replica may confirm the stream. A replica that is shutting down may not: it still applies the stream, but its files no longer grow. Safe from any thread.</summary>
+    /// <summary>
+    /// Whether a replica may confirm the stream. A replica that is shutting down may not: it still applies the stream, but its files no longer grow. Safe from
+    /// any thread.
+    /// </summary>
     public bool MayConfirm => !_isBlocked && !_hasEnded;
 
     /// <summary>Whether quorum.json was written since this machine started.</summary>
@@ -66,7 +70,9 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
     /// <summary>Why the node confirms nothing; null: it is not blocked.</summary>
     public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
 
-    /// <summary>Restores only the list of members, before the data are loaded. Nothing is written before <see cref="Loaded"/>, so an interrupted start changes nothing.</summary>
+    /// <summary>
+    /// Restores only the list of members, before the data are loaded. Nothing is written before <see cref="Loaded"/>, so an interrupted start changes nothing.
+    /// </summary>
     public void Begin()
     {
         if (_memory is { } memory)
@@ -228,7 +234,8 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
     {
         var (epoch, members, isWhole, id, markedAt) = _current!;
         var memory = new QuorumFileContent(
-            QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _keptBy, boot, _keptUntil, [.. _earlier]);
+            QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _keptBy, boot, _keptUntil,
+            [.. _earlier]);
 
         // Skip the fsync if the file on the disk already makes no claim after a loss of power, so that a failover does not wait for it.
         var isDurable = change != Change.Advances || _keptBy == DurabilityLevel.Disk || _end is not null || _problem is not null;
@@ -252,7 +259,8 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
 
     private void Failed(string reason, bool isStillTrue)
     {
-        // A missing file makes no claim, so deleting it is safe. But a node with an append-only file keeps the file and waits: disks often fill up together, and if all nodes of a shard deleted it, none would count after a restart.
+        // A missing file makes no claim, so deleting it is safe. But a node with an append-only file keeps the file and waits: disks often fill up together,
+        // and if all nodes of a shard deleted it, none would count after a restart.
         var isBlocked = !isStillTrue && !((_keptBy == DurabilityLevel.Memory || !file.Exists) && TryRemove());
         if (_problem is null || isBlocked != _isBlocked)
         {
@@ -260,7 +268,9 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
                 "{0} cannot be written: {1}. {2} Free some space, or repair the disk; the node tries again every second.",
                 file.FilePath,
                 reason,
-                isBlocked ? "Until it can, this node confirms no writes, and serves no clients as a master." : "Until it can, this node may not count in the quorum after a restart.");
+                isBlocked
+                    ? "Until it can, this node confirms no writes, and serves no clients as a master."
+                    : "Until it can, this node may not count in the quorum after a restart.");
         }
 
         (_problem, _isBlocked) = (reason, isBlocked);

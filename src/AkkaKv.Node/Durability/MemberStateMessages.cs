@@ -11,17 +11,20 @@ internal sealed class MemberStateMessages(string shardName, string path)
     public string AcceptLoss { get; } = $"SENTINEL ACCEPT-DATA-LOSS {shardName}";
 
     private string RestoreSteps =>
-        "To restore a backup: stop all data nodes of the shard, move dump.rdb, appendonlydir and quorum.json out of the directory of each, copy the backup into each, start them, "
+        "To restore a backup: stop all data nodes of the shard, move dump.rdb, appendonlydir and quorum.json out of the directory of each, "
+            + "copy the backup into each, start them, "
         + $"and send a sentinel {AcceptLoss}.";
 
     /// <summary>The log line of a start, or for <see cref="StartupDataState.Replaced"/> the reason why the node does not start.</summary>
     public string Start(StartupDataState kind, long epoch, long offset) => kind switch
     {
         StartupDataState.FirstStart => "This node starts without data. It counts in the quorum once a master has admitted it.",
-        StartupDataState.Whole => string.Create(CultureInfo.InvariantCulture, $"This node has every write that it ever confirmed (epoch {epoch}, offset {offset})."),
+        StartupDataState.Whole =>
+            string.Create(CultureInfo.InvariantCulture, $"This node has every write that it ever confirmed (epoch {epoch}, offset {offset})."),
         StartupDataState.NoRecord => "This node has data but no usable quorum.json, so it cannot tell whether it has every write that it ever confirmed. "
             + "Its data begin a new replication history, and it counts in the quorum once a master has admitted it. "
-            + $"If the other data nodes have the shard's data, a resynchronisation replaces this node's copy. If a backup was restored on all of them, send a sentinel {AcceptLoss}.",
+            + $"If the other data nodes have the shard's data, a resynchronisation replaces this node's copy. If a backup was restored on all of them, "
+            + $"send a sentinel {AcceptLoss}.",
         StartupDataState.NoData => Doubt("it starts without its data"),
         StartupDataState.NotReadmitted => Doubt("it had not caught up with a master when it stopped"),
         StartupDataState.MemoryLost => Doubt("it did not shut down cleanly, and had no complete append-only file"),
@@ -31,16 +34,20 @@ internal sealed class MemberStateMessages(string shardName, string path)
             + $"To have this node take the shard's present data instead, delete {path}.",
     };
 
-    /// <summary>The warning about old data files. A node cannot distinguish an old copy of its directory from the real one, so the operator must check.</summary>
+    /// <summary>
+    /// The warning about old data files. A node cannot distinguish an old copy of its directory from the real one, so the operator must check.
+    /// </summary>
     public string OldFiles(TimeSpan age) => string.Create(
         CultureInfo.InvariantCulture,
-        $"The data files were last written {age.TotalMinutes:0} minutes ago. If this directory was restored from a snapshot or a copy, stop the node now and delete {path}: "
+        $"The data files were last written {age.TotalMinutes:0} minutes ago. If this directory was restored from a snapshot or a copy, "
+            + $"stop the node now and delete {path}: "
         + $"otherwise the node vouches for writes that it no longer has, and acknowledged writes can be lost.");
 
     /// <summary>The warning about a member that claims to have lost nothing, but is behind the offset that it had confirmed.</summary>
     public static string Regressed(string member, long confirmed, long offset) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{member} had confirmed offset {confirmed}, and now has only {offset} although it claims to have lost nothing. Its directory was probably restored from an older copy. "
+        $"{member} had confirmed offset {confirmed}, and now has only {offset} although it claims to have lost nothing. "
+            + $"Its directory was probably restored from an older copy. "
         + $"It catches up now, but with this master down acknowledged writes could have been lost. Always delete quorum.json after restoring a snapshot.");
 
     private string Doubt(string reason) =>

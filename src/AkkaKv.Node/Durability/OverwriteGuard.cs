@@ -2,7 +2,9 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>Before a full resynchronisation replaces this node's data, keeps a copy of them unless the master is proven to contain them. Used on the keyspace's turn.</summary>
+/// <summary>
+/// Before a full resynchronisation replaces this node's data, keeps a copy of them unless the master is proven to contain them. Used on the keyspace's turn.
+/// </summary>
 /// <param name="quorum">The node's part in the quorum of its shard.</param>
 /// <param name="history">The node's replication history.</param>
 /// <param name="keepAside">Keeps the copy, for the given reason. Returns what went wrong, or null.</param>
@@ -21,7 +23,8 @@ internal sealed class OverwriteGuard(ShardQuorum quorum, ReplicationHistory hist
             return null;
         }
 
-        var problem = keepAside($"the master of epoch {masterEpoch} replaces them, and may lack writes that this node has (epoch {quorum.MemberState.Epoch}, offset {history.Offset})");
+        var problem = keepAside($"the master of epoch {masterEpoch} replaces them, and may lack writes that this node has (epoch {quorum.MemberState.Epoch}, "
+            + $"offset {history.Offset})");
         _keptAside = problem is null ? place : null;
         return problem;
     }

@@ -1,7 +1,11 @@
 namespace AkkaKv.Node.Durability;
 
-/// <summary>The content of quorum.json: which history a node's data belong to, and what must be true at its next start for it to have every write that it confirmed.</summary>
-/// <remarks><see cref="Earlier"/> and <see cref="KeptUntil"/> are optional: older releases neither write nor read them, so the format number is the same.</remarks>
+/// <summary>
+/// The content of quorum.json: which history a node's data belong to, and what must be true at its next start for it to have every write that it confirmed.
+/// </summary>
+/// <remarks>
+/// <see cref="Earlier"/> and <see cref="KeptUntil"/> are optional: older releases neither write nor read them, so the format number is the same.
+/// </remarks>
 /// <param name="Format">The version of the file format.</param>
 /// <param name="Epoch">The epoch of the last mark in the history.</param>
 /// <param name="Members">The members of the quorum.</param>

@@ -10,8 +10,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Durability;
 
 /// <summary>
-/// This data node's part in the quorum of its shard: hosts a <see cref="QuorumMemberState"/>, and a <see cref="QuorumLeadership"/> while the node is the master. Everything runs on the keyspace's turn, except
-/// <see cref="IsOn"/> and <see cref="MayConfirm"/>.
+/// This data node's part in the quorum of its shard: hosts a <see cref="QuorumMemberState"/>, and a <see cref="QuorumLeadership"/> while the node is the
+/// master. Everything runs on the keyspace's turn, except <see cref="IsOn"/> and <see cref="MayConfirm"/>.
 /// </summary>
 internal sealed class ShardQuorum : IReplyQuorum
 {
@@ -89,7 +89,8 @@ internal sealed class ShardQuorum : IReplyQuorum
     public long Offset => _history.Offset;
 
     /// <summary>The offset up to which replies may be sent. Unlimited on a replica, which answers from the data that it has.</summary>
-    public long AnswerableOffset => _leadership is not { } leadership ? long.MaxValue : leadership.IsServing && HoldsLease(leadership) ? leadership.CommittedOffset : -1;
+    public long AnswerableOffset =>
+        _leadership is not { } leadership ? long.MaxValue : leadership.IsServing && HoldsLease(leadership) ? leadership.CommittedOffset : -1;
 
     /// <summary>How long a reply waits for a majority.</summary>
     public TimeSpan ReplyTimeout { get; set; }
@@ -98,7 +99,8 @@ internal sealed class ShardQuorum : IReplyQuorum
     public long NextEpoch => IsOn ? MemberState.Epoch + 1 : 0;
 
     /// <summary>The member state reported to the sentinels; null without a quorum.</summary>
-    public QuorumReport? Report => !IsOn ? null : new QuorumReport(MemberState.Name, MemberState.Epoch, MemberState.IsWhole, MemberState.IsOn ? MemberState.Members : _declared.Names)
+    public QuorumReport? Report =>
+        !IsOn ? null : new QuorumReport(MemberState.Name, MemberState.Epoch, MemberState.IsWhole, MemberState.IsOn ? MemberState.Members : _declared.Names)
     {
         IsLoading = !_isLoaded,
         HasUnmarkedKeys = MemberState.Epoch == 0 && HasKeys,
@@ -126,7 +128,10 @@ internal sealed class ShardQuorum : IReplyQuorum
         ? _roll.Explain(MemberState, leadership.Members, lease.HasPast, _text.AcceptLoss, Now)
         : null);
 
-    /// <summary>Whether the lease is valid now. If it expired while the process was paused and was renewed in the same epoch, no other master has led meanwhile, so the replies to executed commands may be sent.</summary>
+    /// <summary>
+    /// Whether the lease is valid now. If it expired while the process was paused and was renewed in the same epoch, no other master has led meanwhile, so the
+    /// replies to executed commands may be sent.
+    /// </summary>
     private bool HoldsLease(QuorumLeadership leadership) => _fence is { } fence && fence.Holds() && fence.Quorum?.Epoch == leadership.Epoch;
 
     /// <summary>Declares new quorum members, which the master adopts one at a time. Returns why the list is refused, or null.</summary>
@@ -134,7 +139,8 @@ internal sealed class ShardQuorum : IReplyQuorum
     public string? Declare(string nodes) => Declare(nodes, mayLend: false);
 
     /// <summary>Declares new quorum members on a sentinel's order. Only a shard whose members are all present may lend one to another shard.</summary>
-    public string? DeclareBySentinel(string nodes) => Declare(nodes, mayLend: _leadership is { } leadership && leadership.CountPresent() == leadership.Members.Count);
+    public string? DeclareBySentinel(string nodes) =>
+        Declare(nodes, mayLend: _leadership is { } leadership && leadership.CountPresent() == leadership.Members.Count);
 
     private string? Declare(string nodes, bool mayLend)
     {
@@ -203,7 +209,9 @@ internal sealed class ShardQuorum : IReplyQuorum
         }
 
         (_lease, _unmarkedSince, _incompleteSince, ServesByLease) = (null, null, null, false);
-        _leadership = IsOn && isMaster ? new QuorumLeadership(MemberState, _keepsMembers && MemberState.IsOn ? MemberState.Members : _declared.Names) { KeepsMembers = _keepsMembers } : null;
+        _leadership = IsOn && isMaster
+            ? new QuorumLeadership(MemberState, _keepsMembers && MemberState.IsOn ? MemberState.Members : _declared.Names) { KeepsMembers = _keepsMembers }
+            : null;
         if (isMaster)
         {
             MemberState.BecomeMaster(_history.Offset);

@@ -39,12 +39,17 @@ internal enum StartupDataState
     Replaced,
 }
 
-/// <summary>The member state of a starting node, decided from its quorum.json and its data files. The replication position always comes from the data files, never from quorum.json.</summary>
+/// <summary>
+/// The member state of a starting node, decided from its quorum.json and its data files. The replication position always comes from the data files, never from
+/// quorum.json.
+/// </summary>
 /// <param name="Kind">The result of the comparison.</param>
 /// <param name="MemberState">The recorded member state that applies to the data; null if none does.</param>
 internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtMark? MemberState = null)
 {
-    /// <summary>Whether the data keep their replication id. Other data begin a new history, so that no partial resynchronisation can join them to different data.</summary>
+    /// <summary>
+    /// Whether the data keep their replication id. Other data begin a new history, so that no partial resynchronisation can join them to different data.
+    /// </summary>
     public bool KeepsHistory => MemberState is not null && Kind is not (StartupDataState.OtherFiles or StartupDataState.Replaced);
 
     /// <summary>Compares quorum.json with the loaded files.</summary>

@@ -4,7 +4,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>The master's lease as the keyspace sees it. The keyspace reports role changes here and checks whether it may write. The lease actor renews the lease on another thread, so that a long command does not let it expire.</summary>
+/// <summary>
+/// The master's lease as the keyspace sees it. The keyspace reports role changes here and checks whether it may write. The lease actor renews the lease on
+/// another thread, so that a long command does not let it expire.
+/// </summary>
 /// <remarks>Times are those of <see cref="IClock.LeaseMs"/>, which the fence reads itself so that no other clock gets mixed in.</remarks>
 internal sealed class WriteFence(IClock clock)
 {
@@ -62,13 +65,18 @@ internal sealed class WriteFence(IClock clock)
         set => Volatile.Write(ref _clusterId, value);
     }
 
-    /// <summary>The lease and its term as the last lease actor left them. Its successor goes on with the same epoch when the node has rejoined the cluster.</summary>
+    /// <summary>
+    /// The lease and its term as the last lease actor left them. Its successor goes on with the same epoch when the node has rejoined the cluster.
+    /// </summary>
     public (int Term, WriteLease? Lease) KeptLease { get; set; }
 
     /// <summary>How many sentinels currently grant the lease, for INFO.</summary>
     public int Grants { get; private set; }
 
-    /// <summary>Asks the sentinels to record that the shard acknowledges writes by a quorum from now on. The keyspace calls this until <see cref="QuorumLease.IsEstablished"/> is true.</summary>
+    /// <summary>
+    /// Asks the sentinels to record that the shard acknowledges writes by a quorum from now on. The keyspace calls this until
+    /// <see cref="QuorumLease.IsEstablished"/> is true.
+    /// </summary>
     public void Establish() => EstablishRequested?.Invoke();
 
     /// <summary>Asks a sentinel to replace this master by a node with more data.</summary>

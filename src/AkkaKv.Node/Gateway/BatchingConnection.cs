@@ -8,11 +8,15 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>
-/// The input side of a data node's client. Requests are parsed on the socket's thread and posted to the keyspace as one batch; the connection itself is that message, unless it joins
-/// a <see cref="RequestRound"/>. The next bytes are read when the batch is done.
+/// The input side of a data node's client. Requests are parsed on the socket's thread and posted to the keyspace as one batch; the connection itself is that
+/// message, unless it joins a <see cref="RequestRound"/>. The next bytes are read when the batch is done.
 /// </summary>
-/// <remarks><see cref="_baton"/> decides which thread continues reading. If the keyspace ran inline, the batch is done when Post returns and the socket's thread continues. Otherwise the thread that finishes the batch continues.</remarks>
-internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox keyspace, RequestRound round) : TcpConnection(socket, traffic)
+/// <remarks>
+/// <see cref="_baton"/> decides which thread continues reading. If the keyspace ran inline, the batch is done when Post returns and the socket's thread
+/// continues. Otherwise the thread that finishes the batch continues.
+/// </remarks>
+internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox keyspace, RequestRound round)
+    : TcpConnection(socket, traffic)
 {
     private const int Posted = 0;
     private const int DoneDuringPost = 1;
@@ -110,7 +114,9 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>Adds the batch to the round.</summary>
     protected abstract void JoinRound(bool mayWait);
 
-    /// <summary>Gets the request of a posted batch that has exactly one. Called in the keyspace; no socket thread touches a posted batch until it has been executed.</summary>
+    /// <summary>
+    /// Gets the request of a posted batch that has exactly one. Called in the keyspace; no socket thread touches a posted batch until it has been executed.
+    /// </summary>
     public bool TryPeekOnlyRequest(out Arguments request)
     {
         var hasOne = Volatile.Read(ref _hasBatch) != 0 && !IsClosed && NextRequest == 0 && Batch.Count == 1;
@@ -121,7 +127,9 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>Claims the posted batch for execution; false if it was claimed already.</summary>
     protected bool TryTakeBatch() => Interlocked.Exchange(ref _hasBatch, 0) != 0;
 
-    /// <summary>Logs the client in by its TLS certificate before the first batch runs; the session itself begins before the handshake. Called on the keyspace's turn.</summary>
+    /// <summary>
+    /// Logs the client in by its TLS certificate before the first batch runs; the session itself begins before the handshake. Called on the keyspace's turn.
+    /// </summary>
     protected void LogInByCertificate(CommandEngine engine, ClientSession session, long nowMs)
     {
         if (!_isFirstBatch)
@@ -166,7 +174,10 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         return OnInput();
     }
 
-    /// <summary>Starts receiving a large argument directly into its final memory. The client must have sent part of it first, so that a mere length prefix allocates nothing. Returns false if it exceeds the client's limit.</summary>
+    /// <summary>
+    /// Starts receiving a large argument directly into its final memory. The client must have sent part of it first, so that a mere length prefix allocates
+    /// nothing. Returns false if it exceeds the client's limit.
+    /// </summary>
     private bool TakeLarge(CommandEngine engine)
     {
         var length = _parser.AwaitedLength;

@@ -5,7 +5,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>Answers clients during a long script. The keyspace's thread calls it from inside the script, and it claims and answers the batches posted to the keyspace. After the script, the queued messages for those batches have nothing left to do.</summary>
+/// <summary>
+/// Answers clients during a long script. The keyspace's thread calls it from inside the script, and it claims and answers the batches posted to the keyspace.
+/// After the script, the queued messages for those batches have nothing left to do.
+/// </summary>
 public sealed class BusyScriptResponder(IClock clock)
 {
     /// <summary>The minimum interval between two scans of all connections.</summary>
@@ -64,7 +67,11 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>Whether the session has a reply from the script's own turn, such as to a blocking pop, that must wait for the disk or a majority. Those get the turn's writes only when it ends, so the client must wait until then.</summary>
+    /// <summary>
+    /// Whether the session has a reply from the script's own turn, such as to a blocking pop, that must wait for the disk or a majority. Those get the turn's
+    /// writes only when it ends, so the client must wait until then.
+    /// </summary>
     private static bool HasUnsafeOutput(ClientSession session, KeyspaceTurn turn) =>
-        session.Output.Length > 0 && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));
+        session.Output.Length > 0
+            && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));
 }

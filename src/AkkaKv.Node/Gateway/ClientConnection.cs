@@ -11,7 +11,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>A client connection of a data node. Executes its batches on the keyspace's turn, and sends the replies or holds them until their writes are durable.</summary>
+/// <summary>
+/// A client connection of a data node. Executes its batches on the keyspace's turn, and sends the replies or holds them until their writes are durable.
+/// </summary>
 internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISessionHost, IReplicaConnection, IHeldConnection
 {
     /// <summary>A batch of thousands of requests yields to other clients after this time.</summary>
@@ -126,7 +128,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         EndBatch(isAfterWrite: false, isAboutData: false);
     }
 
-    /// <summary>Sends the batch's replies and resumes receiving if that falls to this thread. If the replies must wait for durability, both steps are postponed.</summary>
+    /// <summary>
+    /// Sends the batch's replies and resumes receiving if that falls to this thread. If the replies must wait for durability, both steps are postponed.
+    /// </summary>
     private void EndBatch(bool isAfterWrite, bool isAboutData)
     {
         DropLarge();
@@ -169,7 +173,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         return true;
     }
 
-    /// <summary>Sends the replies that waited for the end of the round. The lease may have ended during another client's command; see <see cref="KeyspaceTurn.MayAnswer"/>.</summary>
+    /// <summary>
+    /// Sends the replies that waited for the end of the round. The lease may have ended during another client's command; see
+    /// <see cref="KeyspaceTurn.MayAnswer"/>.
+    /// </summary>
     public void SendDeferred(bool needsLease)
     {
         if (needsLease && !_turn!.MayAnswerLate() && !TryFailWithoutLease(Enqueued))
@@ -196,7 +203,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Replaces the held replies with errors. Closes the connection if its pushed messages cannot be distinguished from replies. Called on the keyspace's turn.</summary>
+    /// <summary>
+    /// Replaces the held replies with errors. Closes the connection if its pushed messages cannot be distinguished from replies. Called on the keyspace's turn.
+    /// </summary>
     public void FailHeld(string error)
     {
         if (IsClosed || _held is not { IsWaiting: true } held)
@@ -231,7 +240,11 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         Session.Output.Clear();
     }
 
-    /// <summary>Called on the keyspace's turn when the master is replaced before a majority has all its writes. Output that has not reached the <see cref="CommitGate"/> yet must fail when it does, because a replica's replies do not wait for a majority. That is output queued behind held replies, of the running batch, or to be sent at the end of the turn.</summary>
+    /// <summary>
+    /// Called on the keyspace's turn when the master is replaced before a majority has all its writes. Output that has not reached the <see cref="CommitGate"/>
+    /// yet must fail when it does, because a replica's replies do not wait for a majority. That is output queued behind held replies, of the running batch, or
+    /// to be sent at the end of the turn.
+    /// </summary>
     public void MarkOutputInDoubt() =>
         _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (_held is { IsWaiting: true } || Session.HasRunDataCommand || _sendsAtEnd);
 
@@ -280,7 +293,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Whether the session's output may be sent. If the lease has expired since the turn's writes, it may be sent only as errors; see <see cref="UnknownOutcomePolicy"/>.</summary>
+    /// <summary>
+    /// Whether the session's output may be sent. If the lease has expired since the turn's writes, it may be sent only as errors; see
+    /// <see cref="UnknownOutcomePolicy"/>.
+    /// </summary>
     public bool MayAnswer(KeyspaceTurn turn) => turn.MayAnswer() || TryFailWithoutLease(Session.Output);
 
     private bool TryFailWithoutLease(OutputBuffer replies) => UnknownOutcomePolicy.TryFailWithoutLease(Session, replies);
@@ -295,7 +311,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Sends the session's output, unless it must wait for durability. Disconnects a client that exceeds its output buffer limit. Called on the keyspace's turn.</summary>
+    /// <summary>
+    /// Sends the session's output, unless it must wait for durability. Disconnects a client that exceeds its output buffer limit. Called on the keyspace's
+    /// turn.
+    /// </summary>
     /// <param name="isAfterWrite">Whether the output comes from a batch that wrote.</param>
     /// <param name="isAboutData">Whether the output may reveal data.</param>
     public void SendOutput(bool isAfterWrite, bool isAboutData)
@@ -384,7 +403,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Whether the client's unsent output still exceeds its soft limit. Disconnects the client if that has lasted too long. Called on the keyspace's turn.</summary>
+    /// <summary>
+    /// Whether the client's unsent output still exceeds its soft limit. Disconnects the client if that has lasted too long. Called on the keyspace's turn.
+    /// </summary>
     public bool IsStillLagging(KeyspaceTurn turn)
     {
         if (IsClosed || Session.Kind != SessionKind.Normal)
@@ -404,7 +425,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     private void CloseForOutput(KeyspaceTurn turn)
     {
         turn.Engine.Statistics.OutputLimitDisconnections++;
-        turn.Engine.Server.Log(3, $"Client {Session.Id} ({Session.ShownAddress}) is disconnected: it does not read its output, which is more than client-output-buffer-limit allows");
+        turn.Engine.Server.Log(3,
+            $"Client {Session.Id} ({Session.ShownAddress}) is disconnected: it does not read its output, which is more than client-output-buffer-limit allows");
         turn.Engine.Routers.Dismiss(Session);
         Close();
     }
@@ -548,7 +570,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Sends the replies so far of a batch that continues later. Returns false if the connection was closed instead, because the lease has expired.</summary>
+    /// <summary>
+    /// Sends the replies so far of a batch that continues later. Returns false if the connection was closed instead, because the lease has expired.
+    /// </summary>
     private bool TryAnswerSoFar(KeyspaceTurn turn, long before)
     {
         if (!MayAnswer(turn))

@@ -11,4 +11,5 @@ namespace AkkaKv.Node.Gateway;
 /// <param name="Clock">Measures turns and output limits.</param>
 /// <param name="Workers">Announce new connections to the keyspace.</param>
 /// <param name="Round">Gathers batches that arrive together.</param>
-internal sealed record ClientContext(IMailbox Keyspace, IMailbox Gateway, TrafficCounters Traffic, BusyScriptResponder Desk, IClock Clock, IWorkers Workers, RequestRound Round);
+internal sealed record ClientContext(
+    IMailbox Keyspace, IMailbox Gateway, TrafficCounters Traffic, BusyScriptResponder Desk, IClock Clock, IWorkers Workers, RequestRound Round);

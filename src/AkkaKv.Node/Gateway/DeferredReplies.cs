@@ -2,7 +2,10 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>The connections whose replies have passed all checks and are queued to be sent at the end of the <see cref="RequestRound"/>. They are sent earlier before any other client output and before the engine closes a connection, so the order on the wire is the order of execution. Used by the keyspace.</summary>
+/// <summary>
+/// The connections whose replies have passed all checks and are queued to be sent at the end of the <see cref="RequestRound"/>. They are sent earlier before
+/// any other client output and before the engine closes a connection, so the order on the wire is the order of execution. Used by the keyspace.
+/// </summary>
 internal sealed class DeferredReplies
 {
     /// <summary>Longer output is sent at once, while it is still in the CPU caches.</summary>

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>Replies of one connection that wait until the writes they depend on are durable. The connection receives nothing meanwhile, so it has at most one such group.</summary>
+/// <summary>
+/// Replies of one connection that wait until the writes they depend on are durable. The connection receives nothing meanwhile, so it has at most one such
+/// group.
+/// </summary>
 internal sealed class HeldReplies
 {
     /// <summary>The connection's next step after the held replies are sent.</summary>

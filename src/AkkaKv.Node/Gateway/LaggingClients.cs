@@ -2,7 +2,10 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>The clients whose unread output exceeds their soft limit. A timer checks them, because a client that does not read may never get more output to trigger a check. Used on the keyspace's turn.</summary>
+/// <summary>
+/// The clients whose unread output exceeds their soft limit. A timer checks them, because a client that does not read may never get more output to trigger a
+/// check. Used on the keyspace's turn.
+/// </summary>
 internal sealed class LaggingClients
 {
     private readonly HashSet<ClientConnection> _clients = [];
@@ -23,7 +26,9 @@ internal sealed class LaggingClients
         }
     }
 
-    /// <summary>Disconnects clients that have exceeded the soft limit for too long, and stops tracking those that have caught up. Called several times a second.</summary>
+    /// <summary>
+    /// Disconnects clients that have exceeded the soft limit for too long, and stops tracking those that have caught up. Called several times a second.
+    /// </summary>
     public void Cron(KeyspaceTurn turn)
     {
         if (_clients.Count == 0)

@@ -7,8 +7,14 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>Batches that several clients sent at the same time, as one message to the keyspace. All are received, then all are executed, then all are answered. This lets their keys be prefetched together, and no system call evicts the engine's code from the CPU caches between two commands.</summary>
-/// <remarks>Each batch still has its own turn, and its replies pass the same checks. A round never waits for input: it includes only sockets that were already reported as readable.</remarks>
+/// <summary>
+/// Batches that several clients sent at the same time, as one message to the keyspace. All are received, then all are executed, then all are answered. This
+/// lets their keys be prefetched together, and no system call evicts the engine's code from the CPU caches between two commands.
+/// </summary>
+/// <remarks>
+/// Each batch still has its own turn, and its replies pass the same checks. A round never waits for input: it includes only sockets that were already reported
+/// as readable.
+/// </remarks>
 internal sealed class RequestRound
 {
     /// <summary>With more batches, the first buffers would drop out of the CPU caches before they are used.</summary>

@@ -7,8 +7,8 @@ namespace AkkaKv.Node.Gateway;
 
 /// <summary>Decides how a client learns that the outcome of its writes is unknown: by an error, or by a disconnect.</summary>
 /// <remarks>
-/// Client libraries send their requests again after a disconnect, so a batch that must not run twice always gets errors. A repeatable batch is disconnected after EXEC or a blocking command, because
-/// job workers exit on such an error, and also when the connection is about to end.
+/// Client libraries send their requests again after a disconnect, so a batch that must not run twice always gets errors. A repeatable batch is disconnected
+/// after EXEC or a blocking command, because job workers exit on such an error, and also when the connection is about to end.
 /// </remarks>
 internal static class UnknownOutcomePolicy
 {
@@ -22,7 +22,10 @@ internal static class UnknownOutcomePolicy
         session is { LastCommand: { } last, Effects: not RequestEffects.Unrepeatable }
         && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !session.IsRouted && requestCount == 1 && last.MayRevealData));
 
-    /// <summary>Replaces a batch's replies with errors, when the lease expired between its writes and its replies in a shard without a quorum. Returns false if the client must be disconnected instead.</summary>
+    /// <summary>
+    /// Replaces a batch's replies with errors, when the lease expired between its writes and its replies in a shard without a quorum. Returns false if the
+    /// client must be disconnected instead.
+    /// </summary>
     public static bool TryFailWithoutLease(ClientSession session, OutputBuffer replies) =>
         session is { Kind: SessionKind.Normal, Effects: RequestEffects.Unrepeatable, IsSubscribed: false, IsMonitor: false } && TryReplace(replies, LeaseEnded);
 

@@ -19,16 +19,19 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         var own = facts.Own;
         if (own.Silent != Settings.RoleSet.None)
         {
-            yield return new("node_silent", cluster.Newest is null ? Severity.Down : Severity.Degraded, "This process is starting, or a script holds it up", "Ask again.") { Subject = facts.Name };
+            yield return new("node_silent", cluster.Newest is null ? Severity.Down : Severity.Degraded, "This process is starting, or a script holds it up",
+                "Ask again.") { Subject = facts.Name };
         }
 
         if (own is { Router.IsReady: false, IsStopping: false } && !isDown)
         {
-            yield return new("router_cut_off", Severity.Down, "This router reaches no master that serves", "Check the masters, the network to them, and the certificates.") { Subject = facts.Name };
+            yield return new("router_cut_off", Severity.Down, "This router reaches no master that serves",
+                "Check the masters, the network to them, and the certificates.") { Subject = facts.Name };
         }
         else if (own is { Router.Survey.Unreached: > 0, IsStopping: false } && !isDown)
         {
-            yield return new("router_cut_off", Severity.Down, "This router does not reach all masters", "Check the network to them, and the certificates.") { Subject = facts.Name };
+            yield return new("router_cut_off", Severity.Down, "This router does not reach all masters",
+                "Check the network to them, and the certificates.") { Subject = facts.Name };
         }
 
         if (own is not { Data: null, Sentinel: null })
@@ -51,10 +54,12 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
 
         if (!facts.ExpectsSentinels)
         {
-            return new("no_failover", Severity.Degraded, "This process knows no sentinels, so a failed master may not be replaced", "If sentinels watch the master, ask one of them. If not, add replicas and three sentinels.");
+            return new("no_failover", Severity.Degraded, "This process knows no sentinels, so a failed master may not be replaced",
+                "If sentinels watch the master, ask one of them. If not, add replicas and three sentinels.");
         }
 
-        var hasLease = facts.Own.Router is { IsReady: true, Survey.TakeWrites: true } || cluster.Shards.Any(shard => shard.Master.Info["write_lease"] == "held");
+        var hasLease = facts.Own.Router is { IsReady: true, Survey.TakeWrites: true }
+            || cluster.Shards.Any(shard => shard.Master.Info["write_lease"] == "held");
         return hasLease
             ? new("no_sentinel", Severity.Degraded, "No sentinel answers, so the state of the cluster is unknown", StartSentinels)
             : new("no_sentinel", Severity.Down, "No sentinel answers, and without them masters refuse writes", StartSentinels);
@@ -65,7 +70,8 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         var missing = KeySlot.Count - cluster.Shards.SelectMany(shard => shard.Slots ?? []).Sum(range => range[1] - range[0] + 1);
         if (view is { MapVersion: 0, NodesPerShard: > 0 } && cluster.Shards.Count == 0)
         {
-            yield return new("no_shard", Severity.Down, "The cluster has no shard yet", "Start all sentinels and enough data nodes, with the same cluster.seeds and cluster.secret.")
+            yield return new("no_shard", Severity.Down, "The cluster has no shard yet",
+                "Start all sentinels and enough data nodes, with the same cluster.seeds and cluster.secret.")
             {
                 Subject = $"{view.Spares.Length} of {view.NodesPerShard} data nodes are there",
             };
@@ -74,12 +80,14 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         {
             foreach (var shard in cluster.Shards.DefaultIfEmpty())
             {
-                yield return new("no_slot_map", Severity.Down, "The cluster waits for its slot map", "Start all sentinels and data nodes. The sentinels' logs say which are missing.") { Shard = shard?.Name };
+                yield return new("no_slot_map", Severity.Down, "The cluster waits for its slot map",
+                    "Start all sentinels and data nodes. The sentinels' logs say which are missing.") { Shard = shard?.Name };
             }
         }
         else if (view.HasShards && missing > 0)
         {
-            yield return new("slots_unassigned", Severity.Down, "Some slots have no shard that the sentinels watch", "Start that shard's nodes with their files. Replacement nodes start WITHOUT its keys.")
+            yield return new("slots_unassigned", Severity.Down, "Some slots have no shard that the sentinels watch",
+                "Start that shard's nodes with their files. Replacement nodes start WITHOUT its keys.")
             {
                 Subject = $"{missing} of {KeySlot.Count}",
             };
@@ -99,7 +107,8 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
             var advice = running < voters.Count ? "Bring the missing sentinels back." : "Run at least three sentinels, with a quorum below their number.";
             Finding? finding = spare switch
             {
-                < 0 => new("no_sentinel_majority", shard.Master.Info["write_lease"] is "lost" or "awaited" ? Severity.Down : Severity.Degraded, "Too few sentinels run", advice),
+                < 0 => new("no_sentinel_majority", shard.Master.Info["write_lease"] is "lost" or "awaited" ? Severity.Down : Severity.Degraded,
+                    "Too few sentinels run", advice),
                 0 => new("no_spare_sentinel", Severity.Degraded, "The loss of one more sentinel would leave too few", advice),
                 _ => null,
             };
@@ -110,7 +119,8 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
 
             if (!shard.IsDetailed)
             {
-                yield return new("unknown", Severity.Degraded, "The sentinels run an earlier release, which reports too little", "Upgrade them.") { Shard = shard.Name };
+                yield return new("unknown", Severity.Degraded, "The sentinels run an earlier release, which reports too little",
+                    "Upgrade them.") { Shard = shard.Name };
             }
         }
     }
@@ -120,7 +130,8 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         var hasDeclared = cluster.Sentinels.Any(sentinel => sentinel.IsDeclared);
         foreach (var (process, _, isDeclared) in cluster.Sentinels.Where(sentinel => !sentinel.IsUp))
         {
-            yield return new("sentinel_down", isDeclared || !hasDeclared ? Severity.Degraded : Severity.Warning, "A sentinel is down", "Start it again (akkakv node FILE), or check the network and cluster.secret.")
+            yield return new("sentinel_down", isDeclared || !hasDeclared ? Severity.Degraded : Severity.Warning, "A sentinel is down",
+                "Start it again (akkakv node FILE), or check the network and cluster.secret.")
             {
                 Subject = process.Name,
                 Commands = [Finding.Kubectl(process.Address, "describe pod")],
@@ -144,24 +155,29 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
     private IEnumerable<Finding> CheckSentinel(SentinelOutlook view)
     {
         var well = cluster.Shards.SelectMany(shard => shard.Nodes).Where(node => node.State == ProcessState.Ok).Select(node => node.Address).ToHashSet();
-        var unseen = view.Masters.SelectMany(master => master.Nodes).Where(node => (node.RefusesLogin || node.State == "down") && well.Contains(node.Address)).ToList();
+        var unseen = view.Masters.SelectMany(master => master.Nodes)
+            .Where(node => (node.RefusesLogin || node.State == "down") && well.Contains(node.Address)).ToList();
         if (unseen.Exists(node => node.RefusesLogin))
         {
-            yield return new("login_refused", Severity.Degraded, "Data nodes refuse the login of a sentinel", "Give it their password in sentinel.master-defaults.password.");
+            yield return new("login_refused", Severity.Degraded, "Data nodes refuse the login of a sentinel",
+                "Give it their password in sentinel.master-defaults.password.");
         }
         else if (unseen.Count > 0)
         {
-            yield return new("sentinel_cut_off", Severity.Degraded, "A sentinel does not reach data nodes that the others reach", "Check its network and its certificates.");
+            yield return new(
+                "sentinel_cut_off", Severity.Degraded, "A sentinel does not reach data nodes that the others reach", "Check its network and its certificates.");
         }
 
         if (view.IsInTilt)
         {
-            yield return new("sentinel_tilt", Severity.Degraded, "A sentinel was held up, and starts no failover for now (TILT)", "This ends by itself. If it recurs, give the sentinel more processor time.");
+            yield return new("sentinel_tilt", Severity.Degraded, "A sentinel was held up, and starts no failover for now (TILT)",
+                "This ends by itself. If it recurs, give the sentinel more processor time.");
         }
 
         if (view.IsBalancePaused)
         {
-            yield return new("balance_paused", Severity.Warning, "The balance is paused, so new shards get no slots", "Resume it, unless you move slots by hand.")
+            yield return new(
+                "balance_paused", Severity.Warning, "The balance is paused, so new shards get no slots", "Resume it, unless you move slots by hand.")
             {
                 Commands = [$"akkakv cluster resume {Finding.Quote(cluster.SentinelAddress ?? view.Self.Address)}"],
             };

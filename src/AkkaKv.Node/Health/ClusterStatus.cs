@@ -43,14 +43,16 @@ public enum ProcessState
 
 /// <summary>The document of <c>GET /status</c> and <c>akkakv status --json</c>; docs/monitoring.md explains its fields. Nothing secret is in it.</summary>
 public sealed record ClusterStatus(
-    HealthLevel Health, string Summary, string Node, string Version, long TimeMs, Problem[] Problems, Figures Totals, ZoneStatus[] Zones, ShardStatus[] Shards, SpareStatus[] Spares,
+    HealthLevel Health, string Summary, string Node, string Version, long TimeMs, Problem[] Problems, Figures Totals, ZoneStatus[] Zones, ShardStatus[] Shards,
+    SpareStatus[] Spares,
     SentinelStatus[] Sentinels, MoveStatus[] Moves, FailoverStatus[] Failovers, EventStatus[] Events, ProcessStatus? Process)
 {
     /// <summary>A copy for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.</summary>
     public ClusterStatus Redact()
     {
         var notice = new Problem(
-            "login_unchecked", Severity.Warning, [], "Addresses and figures are left out, because no master can check your login.", "Ask a sentinel or an HTTP port for them.", null);
+            "login_unchecked", Severity.Warning, [], "Addresses and figures are left out, because no master can check your login.",
+            "Ask a sentinel or an HTTP port for them.", null);
         Problem[] problems = [.. Problems.Select(problem => problem with { Shards = [], Text = $"{problem.Headline}.", Command = null }), notice];
         return new(Health, Summary, "", "", TimeMs, problems, Figures.Unknown, [], [], [], [], [], [], [], null);
     }
@@ -74,7 +76,8 @@ public record Figures(long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long?
 /// <summary>A master with its replicas. Each slot range is a pair of first and last slot.</summary>
 public sealed record ShardStatus(
     string Name, HealthLevel Health, int[][] Slots, int QuorumNodes, long? Epoch, int? SentinelQuorum, NodeSummary[] Nodes,
-    long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? LatencyUs, long? Clients) : Figures(Keys, MemoryBytes, MaxMemoryBytes, RequestsPerSecond, LatencyUs, Clients);
+    long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? LatencyUs,
+    long? Clients) : Figures(Keys, MemoryBytes, MaxMemoryBytes, RequestsPerSecond, LatencyUs, Clients);
 
 /// <summary>A data node, whose role is <c>master</c> or <c>replica</c>.</summary>
 public sealed record NodeSummary(string Address, string Zone, string Role, ProcessState State, long? LagBytes, long? MemoryBytes);
@@ -92,10 +95,12 @@ public sealed record SentinelStatus(string Name, string Address, string Zone, Pr
 public sealed record MoveStatus(string From, string To, int[][] Slots);
 
 /// <summary>A failover, or a shard's latest failed attempt together with the number of attempts.</summary>
-public sealed record FailoverStatus(string Shard, string From, string? To, bool Manual, string Outcome, long Epoch, long AgoMs, int Count, Operations.StepOutlook[] Steps);
+public sealed record FailoverStatus(
+    string Shard, string From, string? To, bool Manual, string Outcome, long Epoch, long AgoMs, int Count, Operations.StepOutlook[] Steps);
 
 /// <summary>An event that a sentinel has published.</summary>
 public sealed record EventStatus(long AgoMs, string Name, string Text);
 
 /// <summary>The figures of the data node that answers the status request.</summary>
-public sealed record ProcessStatus(long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? Clients, long Hits, long Misses, long UptimeSeconds);
+public sealed record ProcessStatus(
+    long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? Clients, long Hits, long Misses, long UptimeSeconds);

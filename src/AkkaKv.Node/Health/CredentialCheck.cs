@@ -29,12 +29,14 @@ internal static class CredentialCheck
         }
         else if (certificates.ExpiresSoon)
         {
-            yield return new("certificate_expiring", Severity.Warning, "A certificate expires soon", Renew) { Subject = hours < 48 ? $"within {hours + 1} h" : $"in {hours / 24} days" };
+            yield return new("certificate_expiring", Severity.Warning, "A certificate expires soon",
+                Renew) { Subject = hours < 48 ? $"within {hours + 1} h" : $"in {hours / 24} days" };
         }
 
         if (certificates.HasReloadFailed)
         {
-            yield return new("reload_failed", Severity.Warning, "Changed certificate or secret files cannot be used", "The process keeps the old ones. Correct the files before it restarts; its log has the reason.");
+            yield return new("reload_failed", Severity.Warning, "Changed certificate or secret files cannot be used",
+                "The process keeps the old ones. Correct the files before it restarts; its log has the reason.");
         }
     }
 }

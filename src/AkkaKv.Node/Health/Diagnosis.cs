@@ -3,7 +3,10 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>Turns facts into the status that the page, the cluster's metrics and <c>akkakv status</c> show. The worst problem sets the health, and missing information counts as a problem.</summary>
+/// <summary>
+/// Turns facts into the status that the page, the cluster's metrics and <c>akkakv status</c> show. The worst problem sets the health, and missing information
+/// counts as a problem.
+/// </summary>
 internal static class Diagnosis
 {
     public static ClusterStatus Of(StatusFacts facts)
@@ -17,11 +20,14 @@ internal static class Diagnosis
         ShardStatus[] shards = [.. cluster.Shards.Select(shard => shard.Describe(HealthOf(byShard[shard.Name]), zones))];
         return new ClusterStatus(
             HealthOf(findings), Summarize(problems, shards, zones.Zones.Length), facts.Name, ProcessStatistics.ProductVersion, facts.NowUnixMs, problems,
-            cluster.Newest is null && facts.ExpectsSentinels ? Figures.Unknown : Sum([.. shards.Where((shard, index) => shard.Keys is not null || cluster.Shards[index].IsInUse)]),
+            cluster.Newest is null && facts.ExpectsSentinels
+                ? Figures.Unknown
+                : Sum([.. shards.Where((shard, index) => shard.Keys is not null || cluster.Shards[index].IsInUse)]),
             zones.Zones,
             shards,
             [.. (cluster.Newest?.Spares ?? []).Select(spare => new SpareStatus(spare.Address, zones.Of(spare)))],
-            [.. cluster.Sentinels.Select(one => new SentinelStatus(one.Process.Name, one.Process.Address, zones.Of(one), one.IsUp ? ProcessState.Ok : ProcessState.Down))],
+            [.. cluster.Sentinels.Select(
+                one => new SentinelStatus(one.Process.Name, one.Process.Address, zones.Of(one), one.IsUp ? ProcessState.Ok : ProcessState.Down))],
             [.. (cluster.Newest?.Moves ?? []).Select(move => new MoveStatus(move.From, move.To, ObservedShard.ParseSlots(move.Slots)))],
             FailoverHistory.Failovers(facts),
             FailoverHistory.Events(facts),
@@ -32,7 +38,8 @@ internal static class Diagnosis
     private static IEnumerable<Finding> Check(ObservedShard shard, ObservedCluster cluster) =>
         from finding in shard.Nodes.SelectMany(node => new NodeCheck(node, shard, cluster).Run()).Concat(new ShardCheck(shard, cluster).Run())
         select shard.IsInUse || finding.Severity != Severity.Down ? finding : new Finding(
-            "empty_shard", Severity.Degraded, "A shard without slots does not serve", "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")
+            "empty_shard", Severity.Degraded, "A shard without slots does not serve",
+            "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")
         {
             Shard = shard.Name,
             Subject = shard.Name,
@@ -59,7 +66,9 @@ internal static class Diagnosis
     private static Figures Sum(ShardStatus[] shards)
     {
         var requests = Total(shard => shard.RequestsPerSecond);
-        var latency = requests > 0 ? Total(shard => shard.LatencyUs * shard.RequestsPerSecond) / requests : Total(shard => shard.LatencyUs) / Math.Max(1, shards.Length);
+        var latency = requests > 0
+            ? Total(shard => shard.LatencyUs * shard.RequestsPerSecond) / requests
+            : Total(shard => shard.LatencyUs) / Math.Max(1, shards.Length);
         var limit = shards.Any(shard => shard.MaxMemoryBytes == 0) ? 0 : Total(shard => shard.MaxMemoryBytes);
         return new Figures(Total(shard => shard.Keys), Total(shard => shard.MemoryBytes), limit, requests, latency, Total(shard => shard.Clients));
 
@@ -69,6 +78,7 @@ internal static class Diagnosis
     private static ProcessStatus Describe(InfoLines info)
     {
         var (keys, memory, maxMemory, requests, _, clients) = ObservedNode.FiguresOf(info);
-        return new ProcessStatus(keys, memory, maxMemory, requests, clients, (long)info.Number("keyspace_hits"), (long)info.Number("keyspace_misses"), (long)info.Number("uptime_in_seconds"));
+        return new ProcessStatus(keys, memory, maxMemory, requests, clients, (long)info.Number("keyspace_hits"), (long)info.Number("keyspace_misses"),
+            (long)info.Number("uptime_in_seconds"));
     }
 }

@@ -32,7 +32,8 @@ internal static class FailoverHistory
     public static EventStatus[] Events(StatusFacts facts)
     {
         var kept = new List<EventStatus>();
-        var all = facts.Views.SelectMany(view => Enumerable.Reverse(view.Events).Select(one => new EventStatus(Ago(facts, view, one.AtUnixMs), one.Name, one.Text)));
+        var all = facts.Views.SelectMany(
+            view => Enumerable.Reverse(view.Events).Select(one => new EventStatus(Ago(facts, view, one.AtUnixMs), one.Name, one.Text)));
         foreach (var one in all.OrderBy(one => one.AgoMs))
         {
             if (kept.Count < EntriesMax && !kept.Exists(later => later.Name == one.Name && later.Text == one.Text && one.AgoMs - later.AgoMs < SameEventMs))
@@ -45,5 +46,6 @@ internal static class FailoverHistory
     }
 
     /// <summary>The age of an event, by the sentinel's own clock if it reported its time.</summary>
-    private static long Ago(StatusFacts facts, SentinelOutlook view, long atUnixMs) => Math.Max(0, (view.NowUnixMs > 0 ? view.NowUnixMs : facts.NowUnixMs) - atUnixMs);
+    private static long Ago(StatusFacts facts, SentinelOutlook view, long atUnixMs) =>
+        Math.Max(0, (view.NowUnixMs > 0 ? view.NowUnixMs : facts.NowUnixMs) - atUnixMs);
 }

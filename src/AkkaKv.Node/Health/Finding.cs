@@ -22,7 +22,8 @@ internal sealed record Finding(string Kind, Severity Severity, string Headline, 
 
     /// <summary>Groups findings into problems, the worst first.</summary>
     public static Problem[] Group(IEnumerable<Finding> findings) =>
-        [.. findings.GroupBy(one => (one.Kind, one.Severity, one.Headline, one.Advice)).Select(like => Join([.. like])).OrderByDescending(problem => problem.Severity)];
+        [.. findings.GroupBy(one => (one.Kind, one.Severity, one.Headline, one.Advice)).Select(like => Join([.. like]))
+            .OrderByDescending(problem => problem.Severity)];
 
     /// <summary>A redis-cli command line; null if the address is unknown.</summary>
     public static string? RedisCli(string? address, params string[] words) =>
@@ -30,7 +31,9 @@ internal sealed record Finding(string Kind, Severity Severity, string Headline, 
 
     /// <summary>A kubectl command line for the pod with this address; null if the address is not a pod's name.</summary>
     public static string? Kubectl(string address, string verb) =>
-        HostPort.TryParse(address, out var target) && target.Host.Split('.') is [var pod, _, var space, "svc", ..] ? $"kubectl -n {Quote(space)} {verb} {Quote(pod)}" : null;
+        HostPort.TryParse(address, out var target) && target.Host.Split('.') is [var pod, _, var space, "svc", ..]
+            ? $"kubectl -n {Quote(space)} {verb} {Quote(pod)}"
+            : null;
 
     /// <summary>Quotes a word for the shell. Names come from other processes, and operators paste these commands.</summary>
     public static string Quote(string word) => word.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_' or ':')
@@ -44,7 +47,8 @@ internal sealed record Finding(string Kind, Severity Severity, string Headline, 
         var commands = Distinct(like.SelectMany(one => one.Commands));
         var list = string.Join(", ", subjects.Take(SubjectsMax)) + (subjects.Length > SubjectsMax ? $" and {subjects.Length - SubjectsMax} more" : "");
         var text = subjects.Length == 0 ? $"{first.Headline}." : $"{first.Headline}: {list}.";
-        return new Problem(first.Kind, first.Severity, Distinct(like.Select(one => one.Shard)), text, first.Advice, commands.Length == 0 ? null : string.Join('\n', commands))
+        return new Problem(
+            first.Kind, first.Severity, Distinct(like.Select(one => one.Shard)), text, first.Advice, commands.Length == 0 ? null : string.Join('\n', commands))
         {
             Headline = first.Headline,
         };

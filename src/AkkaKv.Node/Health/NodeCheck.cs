@@ -15,7 +15,15 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
     private InfoLines Info => node.Info;
 
     public IEnumerable<Finding> Run() =>
-        from finding in new[] { node.Answers ? FindBadReplication() : DescribeSilence(), FindLoginMismatch(), FindDiskError(), FindFullMemory(), FindClientLimit(), FindStrayKeys() }
+        from finding in new[]
+        {
+            node.Answers ? FindBadReplication() : DescribeSilence(),
+            FindLoginMismatch(),
+            FindDiskError(),
+            FindFullMemory(),
+            FindClientLimit(),
+            FindStrayKeys(),
+        }
             .OfType<Finding>().Concat(CredentialCheck.Run(Info))
         select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{node.Address} ({detail})" : node.Address };
 
@@ -23,17 +31,20 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
     {
         if (node.Seen.RefusesLogin)
         {
-            return new("login_refused", Severity.Degraded, "A data node refuses the sentinels' login", "Give the sentinels its password in sentinel.master-defaults.password.");
+            return new("login_refused", Severity.Degraded, "A data node refuses the sentinels' login",
+                "Give the sentinels its password in sentinel.master-defaults.password.");
         }
 
         if (shard.IsMember(node) && cluster.Views.Any(view => view.Spares.Any(spare => spare.Address == node.Address)))
         {
-            return new("node_empty", Severity.Degraded, "A data node runs without its shard's data, and waits for a shard assignment", "Leave it running. akkakv cluster plan SENTINEL says when it gets one.");
+            return new("node_empty", Severity.Degraded, "A data node runs without its shard's data, and waits for a shard assignment",
+                "Leave it running. akkakv cluster plan SENTINEL says when it gets one.");
         }
 
         if (!node.IsMaster && !shard.IsMember(node))
         {
-            return new("node_down", Severity.Warning, "A replica outside the quorum is down", "Unless it is just moving to another shard, start it or have the sentinels forget it.")
+            return new("node_down", Severity.Warning, "A replica outside the quorum is down",
+                "Unless it is just moving to another shard, start it or have the sentinels forget it.")
             {
                 Commands = [Finding.RedisCli(cluster.SentinelAddress, "sentinel", "forget", shard.Name, node.Address)],
             };
@@ -41,11 +52,14 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
 
         if (node.Seen.IsConnected && !node.CountsAsDown)
         {
-            return new("node_silent", Severity.Degraded, "A data node does not answer INFO", "It may be starting, busy or cut off, or the sentinels' user may lack the right.");
+            return new("node_silent", Severity.Degraded, "A data node does not answer INFO",
+                "It may be starting, busy or cut off, or the sentinels' user may lack the right.");
         }
 
-        var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which replaces it while the shard has a majority. If you have scaled down, akkakv cluster drain NODE --shard frees the remaining nodes of a shard." : "";
-        return new("node_down", Severity.Degraded, "A data node is down", $"Start it again with its files (akkakv node FILE), or check the network.{replacement}")
+        var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which replaces it while the shard has a majority. "
+            + "If you have scaled down, akkakv cluster drain NODE --shard frees the remaining nodes of a shard." : "";
+        return new(
+            "node_down", Severity.Degraded, "A data node is down", $"Start it again with its files (akkakv node FILE), or check the network.{replacement}")
         {
             Commands = [Finding.Kubectl(node.Address, "describe pod")],
         };
@@ -74,7 +88,8 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
 
         if (node.State == ProcessState.Syncing)
         {
-            return new("node_syncing", Severity.Degraded, "A replica is catching up", "Wait for it. The command shows its progress.") { Commands = [Cli("info", "replication")] };
+            return new("node_syncing", Severity.Degraded, "A replica is catching up",
+                "Wait for it. The command shows its progress.") { Commands = [Cli("info", "replication")] };
         }
 
         if (shard.FindAttached(node) is { SilentSeconds: > SilentSecondsMax })
@@ -83,13 +98,15 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
         }
 
         return Info["slave_data_may_differ"] == "1"
-            ? new("data_may_differ", Severity.Degraded, "A replica could not execute all of its master's writes", "Its log names them. REPLICAOF NO ONE, then REPLICAOF to its master, forces a full resynchronisation.")
+            ? new("data_may_differ", Severity.Degraded, "A replica could not execute all of its master's writes",
+                "Its log names them. REPLICAOF NO ONE, then REPLICAOF to its master, forces a full resynchronisation.")
             : null;
     }
 
     /// <summary>Open links survive a password change, so nothing else reveals the mismatch before the next failover.</summary>
     private Finding? FindLoginMismatch() => shard.IsWatched && Info["masterauth_mismatch"] == "1"
-        ? new("login_mismatch", Severity.Degraded, "A data node's masterauth is not a password that it accepts itself, so replication may fail after a failover", "Give all nodes the same users and replication.master-password.")
+        ? new("login_mismatch", Severity.Degraded, "A data node's masterauth is not a password that it accepts itself, so replication may fail after a "
+            + "failover", "Give all nodes the same users and replication.master-password.")
         : null;
 
     private Finding? FindDiskError()
@@ -113,7 +130,8 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
         return Info["aof_last_bgrewrite_status"] == "err" ? Describe("rewrite of the append-only file", stopsWrites: false, Cli("bgrewriteaof")) : null;
 
         Finding Describe(string file, bool stopsWrites, string? retry) =>
-            new("disk_error", stopsWrites && node.IsMaster ? Severity.Down : Severity.Degraded, "A data node cannot write to its disk", "Free some space or repair the disk. The node's log has the error.")
+            new("disk_error", stopsWrites && node.IsMaster ? Severity.Down : Severity.Degraded, "A data node cannot write to its disk",
+                "Free some space or repair the disk. The node's log has the error.")
             {
                 Subject = file,
                 Commands = [retry],
@@ -139,27 +157,34 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
             : ("memory_low", Severity.Warning, "Memory is nearly full and nothing can be evicted");
         var raised = (long)Math.Ceiling(1.25 * Math.Max(used, limit) / Megabyte);
         var smaller = shard.Nodes.Where(one => one.Info.Number("maxmemory") is > 0 and var own && own < raised * Megabyte);
-        return new(kind, severity, headline, "Add a shard, or raise max-memory if the machines or containers have room for twice as much. The command raises it until the next start.")
+        return new(kind, severity, headline,
+            "Add a shard, or raise max-memory if the machines or containers have room for twice as much. The command raises it until the next start.")
         {
             Commands = [.. smaller.Select(one => Finding.RedisCli(one.Address, "config", "set", "maxmemory", $"{raised}mb"))],
         };
     }
 
-    /// <summary>A replica ignores its memory limit until it is promoted. If it has the same limit as its master, the problem is already reported for the master.</summary>
+    /// <summary>
+    /// A replica ignores its memory limit until it is promoted. If it has the same limit as its master, the problem is already reported for the master.
+    /// </summary>
     private Finding? FindSmallReplica(double limit) =>
-        (shard.HasQuorum ? shard.IsMember(node) : node.Seen.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster && (ofMaster == 0 || ofMaster > limit)
-            ? new("memory_full", Severity.Degraded, "A replica holds more than its max-memory, and would refuse writes as the master", "Give it as much memory as its master has.")
+        (shard.HasQuorum ? shard.IsMember(node) : node.Seen.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster
+            && (ofMaster == 0 || ofMaster > limit)
+            ? new("memory_full", Severity.Degraded, "A replica holds more than its max-memory, and would refuse writes as the master",
+                "Give it as much memory as its master has.")
             : null;
 
     private Finding? FindClientLimit() => Info.Integer("maxclients") is > 0 and var limit && Info.Number("connected_clients") >= NearlyFull * limit
-        ? new("client_limit", Info.Number("connected_clients") >= limit ? Severity.Degraded : Severity.Warning, "A data node is at or near its limit of clients", "Close connections, or raise gateway.max-clients.")
+        ? new("client_limit", Info.Number("connected_clients") >= limit ? Severity.Degraded : Severity.Warning,
+            "A data node is at or near its limit of clients", "Close connections, or raise gateway.max-clients.")
         {
             Commands = [Cli("config", "set", "maxclients", $"{2 * limit}")],
         }
         : null;
 
     private Finding? FindStrayKeys() => node.IsMaster && Info.Integer("cluster_stray_keys") is > 0 and var count
-        ? new("stray_keys", Severity.Warning, "A master holds keys of slots that it does not own", "They take memory and are not served. See 'Keys of other shards' in docs/recovery.md.") { Subject = $"{count}" }
+        ? new("stray_keys", Severity.Warning, "A master holds keys of slots that it does not own",
+            "They take memory and are not served. See 'Keys of other shards' in docs/recovery.md.") { Subject = $"{count}" }
         : null;
 
     private string? Cli(params string[] words) => Finding.RedisCli(node.Address, words);

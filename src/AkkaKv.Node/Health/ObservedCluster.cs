@@ -10,11 +10,14 @@ internal sealed class ObservedCluster
 
     public ObservedCluster(StatusFacts facts)
     {
-        Views = facts.Views.Any(view => view.Self.Id.Length > 0) ? [.. facts.Views.Where(view => view.Self.Id.Length > 0).OrderBy(view => view.Self.Name, StringComparer.Ordinal)] : facts.Views;
+        Views = facts.Views.Any(view => view.Self.Id.Length > 0)
+            ? [.. facts.Views.Where(view => view.Self.Id.Length > 0).OrderBy(view => view.Self.Name, StringComparer.Ordinal)]
+            : facts.Views;
         Newest = Views.MaxBy(view => (view.MapVersion, view.Masters.Length));
         Shards = Newest is null && facts is { Own.Data: { } data, ShardName: { } name }
             ? [ObservedShard.OfOwn(name, facts.Address.ToString(), data.Info)]
-            : [.. Views.SelectMany(view => view.Masters).GroupBy(master => master.Name).Select(Choose).OrderBy(shard => shard.Name.Length).ThenBy(shard => shard.Name, StringComparer.Ordinal)];
+            : [.. Views.SelectMany(view => view.Masters).GroupBy(master => master.Name).Select(Choose).OrderBy(shard => shard.Name.Length)
+                .ThenBy(shard => shard.Name, StringComparer.Ordinal)];
         Sentinels = FindSentinels();
     }
 
@@ -45,7 +48,9 @@ internal sealed class ObservedCluster
 
     private static string KeyOf(PeerOutlook peer) => peer.Id ?? peer.Address;
 
-    /// <summary>Picks the median of the views with the newest master, or the worse of two, so that one isolated sentinel does not make a shard look dead.</summary>
+    /// <summary>
+    /// Picks the median of the views with the newest master, or the worse of two, so that one isolated sentinel does not make a shard look dead.
+    /// </summary>
     private ObservedShard Choose(IEnumerable<MasterOutlook> views)
     {
         var ranked = views.GroupBy(view => view.Epoch).MaxBy(group => group.Key)!.Select(view => new ObservedShard(view))

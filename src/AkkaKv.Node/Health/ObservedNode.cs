@@ -17,9 +17,12 @@ internal sealed class ObservedNode
     private static readonly InfoLines Nothing = new("");
 
     private static readonly FrozenSet<string> Fields = (
-        "availability_zone role loading connected_clients maxclients used_memory maxmemory maxmemory_policy mem_not_counted_for_evict rdb_last_bgsave_status aof_last_write_status "
-        + "aof_last_bgrewrite_status instantaneous_ops_per_sec instantaneous_eventloop_duration_usec acl_access_denied_auth master_link_status master_sync_in_progress master_repl_offset "
-        + "min_slaves_good_slaves min_replicas_to_write masterauth_mismatch write_lease errorstat_MISCONF cluster_stray_keys certificate_expires_soon credential_reload_failed").Split(' ').ToFrozenSet(StringComparer.Ordinal);
+        "availability_zone role loading connected_clients maxclients used_memory maxmemory maxmemory_policy mem_not_counted_for_evict rdb_last_bgsave_status "
+            + "aof_last_write_status "
+        + "aof_last_bgrewrite_status instantaneous_ops_per_sec instantaneous_eventloop_duration_usec acl_access_denied_auth master_link_status "
+        + "master_sync_in_progress master_repl_offset "
+        + "min_slaves_good_slaves min_replicas_to_write masterauth_mismatch write_lease errorstat_MISCONF cluster_stray_keys certificate_expires_soon "
+        + "credential_reload_failed").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
     private static readonly string[] FieldPrefixes = ["slave", "quorum_", "tls_", "db"];
 
@@ -27,7 +30,9 @@ internal sealed class ObservedNode
     {
         var last = new InfoLines(seen.Info ?? "");
         Seen = seen;
-        Answers = seen.Info is null ? !CountsAsDown : seen is { IsConnected: true, RefusesLogin: false, Info.Length: > 0 } && seen.InfoAgeMs <= (CountsAsDown ? JustHeardMs : InfoAgeMaxMs);
+        Answers = seen.Info is null
+            ? !CountsAsDown
+            : seen is { IsConnected: true, RefusesLogin: false, Info.Length: > 0 } && seen.InfoAgeMs <= (CountsAsDown ? JustHeardMs : InfoAgeMaxMs);
         Info = Answers ? last : Nothing;
         Zone = last["availability_zone"];
         Quorum = QuorumReport.TryRead(last["quorum_standing"]);
@@ -57,17 +62,21 @@ internal sealed class ObservedNode
 
     public bool IsLoading => Info["loading"] == "1";
 
-    /// <summary>How many replicas the node needs to accept writes as a master. Redis and earlier releases show only that they need some, which counts as 1.</summary>
+    /// <summary>
+    /// How many replicas the node needs to accept writes as a master. Redis and earlier releases show only that they need some, which counts as 1.
+    /// </summary>
     public long MinReplicas => Info.Integer("min_replicas_to_write") ?? (Info["min_slaves_good_slaves"].Length > 0 ? 1 : 0);
 
     public ProcessState State =>
         !Answers || CountsAsDown ? ProcessState.Down
-        : Seen.State != "ok" || IsLoading || Quorum is { IsWhole: false } || Info["master_link_status"] == "down" || (!IsMaster && Info["role"] == "master") ? ProcessState.Syncing
+        : Seen.State != "ok" || IsLoading || Quorum is { IsWhole: false } || Info["master_link_status"] == "down" || (!IsMaster && Info["role"] == "master")
+            ? ProcessState.Syncing
         : ProcessState.Ok;
 
     /// <summary>The lines of an INFO that a diagnosis reads.</summary>
     public static string Excerpt(string info) => string.Join("\r\n", info.Split("\r\n").Where(line =>
-        line.IndexOf(':') is > 0 and var colon && (Fields.Contains(line[..colon]) || Array.Exists(FieldPrefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal)))));
+        line.IndexOf(':') is > 0 and var colon
+            && (Fields.Contains(line[..colon]) || Array.Exists(FieldPrefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal)))));
 
     /// <summary>Reads the size and load figures from an INFO.</summary>
     public static Figures FiguresOf(InfoLines info) => info["used_memory"].Length == 0 ? Figures.Unknown : new(
@@ -75,14 +84,16 @@ internal sealed class ObservedNode
         info.Integer("instantaneous_eventloop_duration_usec"), info.Integer("connected_clients"));
 
     /// <summary>The sum of <c>keys</c> or <c>expires</c> over all databases.</summary>
-    public static long Count(InfoLines info, string part) => info.Lines.Where(line => line.Name.StartsWith("db", StringComparison.Ordinal)).Sum(line => NumberIn(InfoLines.Parts(line.Value), part));
+    public static long Count(InfoLines info, string part) =>
+        info.Lines.Where(line => line.Name.StartsWith("db", StringComparison.Ordinal)).Sum(line => NumberIn(InfoLines.Parts(line.Value), part));
 
     /// <summary>The replicas that a master's INFO lists.</summary>
     public static IEnumerable<AttachedReplica> ReplicasIn(InfoLines info) =>
         from line in info.Lines
         where line.Name.StartsWith("slave", StringComparison.Ordinal) && line.Value.StartsWith("ip=", StringComparison.Ordinal)
         let parts = InfoLines.Parts(line.Value)
-        select new AttachedReplica(new HostPort(parts["ip"], (int)NumberIn(parts, "port")).ToString(), parts.GetValueOrDefault("state") == "online", NumberIn(parts, "offset"), NumberIn(parts, "lag"));
+        select new AttachedReplica(new HostPort(parts["ip"], (int)NumberIn(parts, "port")).ToString(), parts.GetValueOrDefault("state") == "online",
+            NumberIn(parts, "offset"), NumberIn(parts, "lag"));
 
     private static long NumberIn(Dictionary<string, string> parts, string name) => (long)InfoLines.NumberOf(parts.GetValueOrDefault(name, ""));
 }

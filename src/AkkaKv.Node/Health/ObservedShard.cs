@@ -73,7 +73,8 @@ internal sealed class ObservedShard
             nodes.Add(new(master, IsMaster: true, info["master_link_status"] == "up" || info["master_sync_in_progress"] == "1" ? "ok" : "down", 0));
         }
 
-        nodes.AddRange(ObservedNode.ReplicasIn(info).Select(replica => new InstanceOutlook(replica.Address, IsMaster: false, replica.IsOnline ? "ok" : "behind", replica.Offset)));
+        nodes.AddRange(ObservedNode.ReplicasIn(info)
+            .Select(replica => new InstanceOutlook(replica.Address, IsMaster: false, replica.IsOnline ? "ok" : "behind", replica.Offset)));
         return new ObservedShard(new MasterOutlook(name, null, "ok", master, 0, 0, "", 0, [.. nodes], [], []));
     }
 
@@ -92,7 +93,8 @@ internal sealed class ObservedShard
     public bool KeepsMinReplicas(Func<ObservedNode, bool> isLost)
     {
         var left = Nodes.Where(node => node.State == ProcessState.Ok && !isLost(node)).ToList();
-        return left.Where(node => left.Contains(Master) ? node.IsMaster : HasQuorum ? IsMember(node) : node.Seen.IsPromotable).All(master => master.MinReplicas < left.Count);
+        return left.Where(node => left.Contains(Master) ? node.IsMaster : HasQuorum ? IsMember(node) : node.Seen.IsPromotable)
+            .All(master => master.MinReplicas < left.Count);
     }
 
     public bool KeepsMinReplicasWithoutAnyOne() => Nodes.All(lost => KeepsMinReplicas(node => node == lost));
@@ -101,13 +103,17 @@ internal sealed class ObservedShard
     {
         var (keys, memory, maxMemory, requests, latency, clients) = ObservedNode.FiguresOf(Master.Info);
         NodeSummary[] nodes =
-            [.. Nodes.Select(node => new NodeSummary(node.Address, zones.Of(node), node.IsMaster ? "master" : "replica", node.State, LagOf(node), node.Info.Integer("used_memory")))];
+            [.. Nodes.Select(node => new NodeSummary(
+                node.Address, zones.Of(node), node.IsMaster ? "master" : "replica", node.State, LagOf(node), node.Info.Integer("used_memory")))];
         return new ShardStatus(
             Name, health, Slots ?? [], HasQuorum ? Members.Count : Seen.DataNodesCounting, IsWatched ? Seen.Epoch : null, IsWatched ? Seen.Quorum : null, nodes,
             keys, memory, maxMemory, requests, latency, clients);
     }
 
-    /// <summary>The replica's lag in bytes. The master's INFO has both offsets for one instant, but without a quorum replicas confirm only once a second, so the replica's own offset is used if it is larger.</summary>
+    /// <summary>
+    /// The replica's lag in bytes. The master's INFO has both offsets for one instant, but without a quorum replicas confirm only once a second, so the
+    /// replica's own offset is used if it is larger.
+    /// </summary>
     private long? LagOf(ObservedNode node) =>
         node.State == ProcessState.Down ? null
         : node.IsMaster ? 0

@@ -39,12 +39,14 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 
         if (Master.Info["write_lease"] is "lost" or "awaited")
         {
-            return new("no_lease", Severity.Down, "The master has no lease and refuses writes", "It must reach the cluster port of a majority of the sentinels, with the same cluster.secret.");
+            return new("no_lease", Severity.Down, "The master has no lease and refuses writes",
+                "It must reach the cluster port of a majority of the sentinels, with the same cluster.secret.");
         }
 
         if (shard.Present < shard.Majority || Master.Info["quorum_serving"] == "0")
         {
-            return new("no_majority", Severity.Down, "The master is not confirmed by a majority of its data nodes", "If this lasts, check the network between them, and replication.master-password.")
+            return new("no_majority", Severity.Down, "The master is not confirmed by a majority of its data nodes",
+                "If this lasts, check the network between them, and replication.master-password.")
             {
                 Commands = [Finding.RedisCli(Master.Address, "info", "replication")],
             };
@@ -80,18 +82,23 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             return null;
         }
 
-        return new("data_loss", Severity.Down, "A majority may have lost writes, so the shard waits for your decision", $"First start every node that still has its files. {LossAdvice}")
+        return new("data_loss", Severity.Down, "A majority may have lost writes, so the shard waits for your decision",
+            $"First start every node that still has its files. {LossAdvice}")
         {
             Commands = [LossPlan],
         };
     }
 
     private Finding DescribeLostMaster() =>
-        !shard.IsWatched ? new("master_down", Severity.Down, "This replica has no link to its master", "Start the master, or check the network and replication.master-password.")
-        : cluster.CountSpareVotes(shard) < 0 ? new("master_down", Severity.Down, "The master is down, and too few sentinels run to replace it", "Start the master or the sentinels.")
+        !shard.IsWatched ? new(
+            "master_down", Severity.Down, "This replica has no link to its master", "Start the master, or check the network and replication.master-password.")
+        : cluster.CountSpareVotes(shard) < 0
+            ? new("master_down", Severity.Down, "The master is down, and too few sentinels run to replace it", "Start the master or the sentinels.")
         : shard.Nodes.Any(node => !node.IsMaster && node.Answers && (shard.HasQuorum || node.Seen.IsPromotable || !shard.IsDetailed))
-            ? new("master_down", Severity.Down, "The master is down or does not answer", "The sentinels replace it after down-after. If they do not, their logs say why.")
-        : new("master_down", Severity.Down, "The master is down, and no replica can take over", "Start the shard's nodes with their files. If all their files are lost, see docs/recovery.md.");
+            ? new("master_down", Severity.Down, "The master is down or does not answer",
+                "The sentinels replace it after down-after. If they do not, their logs say why.")
+        : new("master_down", Severity.Down, "The master is down, and no replica can take over",
+            "Start the shard's nodes with their files. If all their files are lost, see docs/backups.md.");
 
     private Finding? FindWeakness()
     {
@@ -107,7 +114,8 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 
         if (!shard.KeepsMinReplicasWithoutAnyOne())
         {
-            return new("too_few_replicas", Severity.Degraded, "The loss of one more data node would stop writes because of min-replicas-to-write", "Run more replicas, or lower it on all nodes of the shard.");
+            return new("too_few_replicas", Severity.Degraded, "The loss of one more data node would stop writes because of min-replicas-to-write",
+                "Run more replicas, or lower it on all nodes of the shard.");
         }
 
         if (shard.Present <= shard.Majority)
@@ -117,7 +125,8 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 
         // This happens, for example, when all sentinels answer this node but cannot reach each other.
         return shard.Seen.QuorumProblem.Length > 0 && cluster.CountSpareVotes(shard) >= 0
-            ? new("no_failover", Severity.Degraded, "The sentinels say that they could not replace the master", "Check the network between them. The command shows their reason.")
+            ? new("no_failover", Severity.Degraded, "The sentinels say that they could not replace the master",
+                "Check the network between them. The command shows their reason.")
             {
                 Commands = [Finding.RedisCli(cluster.SentinelAddress, "sentinel", "ckquorum", shard.Name)],
             }
@@ -127,12 +136,15 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
     private Finding DescribeThinQuorum() => new(
         "no_failover", Severity.Degraded, "The loss of one more data node would stop a shard",
         shard.Members.Count > shard.Majority ? "Stop no other node there until all are back."
-        : cluster.Newest is { NodesPerShard: > 2 } ? "Stop no node there. If akkakv cluster plan SENTINEL shows a repair of the zones, wait for it; otherwise start another data node."
+        : cluster.Newest is { NodesPerShard: > 2 }
+            ? "Stop no node there. If akkakv cluster plan SENTINEL shows a repair of the zones, wait for it; otherwise start another data node."
         : "Add nodes to replication.quorum.nodes until there are three.");
 
-    private Finding DescribeMissingReplica() => new("no_promotable_replica", Severity.Degraded, "No replica could take over from the master", "Run a replica whose replica-priority is not 0.")
+    private Finding DescribeMissingReplica() =>
+        new("no_promotable_replica", Severity.Degraded, "No replica could take over from the master", "Run a replica whose replica-priority is not 0.")
     {
-        Commands = [Finding.RedisCli(shard.Nodes.FirstOrDefault(node => node.Info["slave_priority"] == "0")?.Address, "config", "set", "replica-priority", "100")],
+        Commands =
+            [Finding.RedisCli(shard.Nodes.FirstOrDefault(node => node.Info["slave_priority"] == "0")?.Address, "config", "set", "replica-priority", "100")],
     };
 
     private Finding? FindFailedElections()
@@ -145,7 +157,8 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             where attempt.Epoch > shard.Seen.Epoch && attempt.Outcome != FailoverHistory.Switched
             orderby attempt.Epoch descending
             select (view.Self.Address, attempt.Outcome)).ToList();
-        return failed.Count < 2 ? null : new("elections_failing", Severity.Degraded, "Attempts to replace the master keep failing", "The sentinels keep trying. Fix the shard's other problems.")
+        return failed.Count < 2 ? null : new(
+            "elections_failing", Severity.Degraded, "Attempts to replace the master keep failing", "The sentinels keep trying. Fix the shard's other problems.")
         {
             Subject = $"{failed.Count} times, last {failed[0].Outcome}",
             Commands = [Finding.RedisCli(failed[0].Address, "sentinel", "timeline", shard.Name)],
@@ -153,6 +166,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
     }
 
     private Finding? FindMissingQuorum() => shard is { IsWatched: true, IsDetailed: true, HasQuorum: false, Master.State: ProcessState.Ok }
-        ? new("no_quorum", Severity.Warning, "Replication is asynchronous, so a failover can lose the latest writes", "To lose none, set replication.quorum.nodes on three data nodes.")
+        ? new("no_quorum", Severity.Warning, "Replication is asynchronous, so a failover can lose the latest writes",
+            "To lose none, set replication.quorum.nodes on three data nodes.")
         : null;
 }

@@ -26,8 +26,10 @@ internal sealed class ZoneCheck
                select (shard, zone, byData, bySentinels),
         ];
         var (byZone, sentinels, stopped) = (nodes.ToLookup(Of), cluster.Sentinels.ToLookup(Of), _risks.ToLookup(risk => risk.Zone, risk => risk.Shard.Name));
-        Zones = [.. nodes.Select(Of).Union(cluster.Sentinels.Select(Of)).Where(name => name.Length > 0).Order(StringComparer.Ordinal).Select(name => new ZoneStatus(
-            name, byZone[name].Count(), byZone[name].Count(node => node.State == ProcessState.Down), byZone[name].Count(node => node.IsMaster), sentinels[name].Count(), [.. stopped[name]]))];
+        Zones = [.. nodes.Select(Of).Union(cluster.Sentinels.Select(Of)).Where(name => name.Length > 0).Order(StringComparer.Ordinal)
+            .Select(name => new ZoneStatus(
+            name, byZone[name].Count(), byZone[name].Count(node => node.State == ProcessState.Down), byZone[name].Count(node => node.IsMaster),
+            sentinels[name].Count(), [.. stopped[name]]))];
     }
 
     public ZoneStatus[] Zones { get; }
@@ -42,7 +44,8 @@ internal sealed class ZoneCheck
     {
         if (Zones is [var only] && _risks.Count > 0)
         {
-            yield return new("single_zone", Severity.Warning, "Everything runs in one zone", "To survive its loss, spread data nodes and sentinels over three, and name them in akkakv.zone.") { Subject = only.Name };
+            yield return new("single_zone", Severity.Warning, "Everything runs in one zone",
+                "To survive its loss, spread data nodes and sentinels over three, and name them in akkakv.zone.") { Subject = only.Name };
             yield break;
         }
 
@@ -51,19 +54,22 @@ internal sealed class ZoneCheck
         {
             if (byData && shard.Master.State == ProcessState.Ok && shard.Survives(node => node.IsMaster) && shard.KeepsMinReplicasWithoutAnyOne())
             {
-                yield return new("zone_risk", Severity.Degraded, "The loss of one zone would stop a shard", Advise(shard, zone)) { Shard = shard.Name, Subject = $"{shard.Name} (zone {zone})" };
+                yield return new("zone_risk", Severity.Degraded, "The loss of one zone would stop a shard",
+                    Advise(shard, zone)) { Shard = shard.Name, Subject = $"{shard.Name} (zone {zone})" };
             }
 
             if (bySentinels && _cluster.CountSpareVotes(shard) > 0)
             {
-                yield return new("sentinel_zone_risk", Severity.Degraded, "Too many of the sentinels are in one zone", "Spread them over three zones, and name these in akkakv.zone.") { Shard = shard.Name, Subject = zone };
+                yield return new("sentinel_zone_risk", Severity.Degraded, "Too many of the sentinels are in one zone",
+                    "Spread them over three zones, and name these in akkakv.zone.") { Shard = shard.Name, Subject = zone };
             }
         }
     }
 
     private string Advise(ObservedShard shard, string zone) =>
         shard.Survives(node => Of(node) == zone) ? "Too few replicas would be left for min-replicas-to-write. Lower it, or add replicas in other zones."
-        : _cluster.Newest is { NodesPerShard: > 0 } ? "Run equally many data nodes in three zones; the sentinels then repair the placement. akkakv cluster plan SENTINEL shows their next step."
+        : _cluster.Newest is { NodesPerShard: > 0 }
+            ? "Run equally many data nodes in three zones; the sentinels then repair the placement. akkakv cluster plan SENTINEL shows their next step."
         : "Spread each shard's nodes over three zones.";
 
     /// <summary>A failover needs the sentinels' quorum. A surviving master needs only a majority of them, and only if it uses a lease.</summary>
@@ -75,7 +81,10 @@ internal sealed class ZoneCheck
             : shard.Master.Info["write_lease"].Length > 0 && voters.Count(voter => voter.IsUp && Of(voter) != zone) <= voters.Count / 2;
     }
 
-    /// <summary>A process without a zone uses its host as the zone. But if others have zones, a process that never answered probably has one too, so its zone stays unknown.</summary>
+    /// <summary>
+    /// A process without a zone uses its host as the zone. But if others have zones, a process that never answered probably has one too, so its zone stays
+    /// unknown.
+    /// </summary>
     private string Of(string zone, string address, bool isHeard) =>
         zone.Length == 0 && (isHeard || !_hasNames) && HostPort.TryParse(address, out var parsed) ? parsed.Host : zone;
 }

@@ -7,7 +7,8 @@ internal sealed class ClusterIdGuard(ILog log)
 {
     /// <summary>The end of every log line about a node of another cluster.</summary>
     public const string HowToMove =
-        $"To move a node to another cluster on purpose, stop it and remove {ClusterRecordFile.Name} from its directory; its data may then be replaced by that cluster's";
+        $"To move a node to another cluster on purpose, stop it and remove {ClusterRecordFile.Name} from its directory; "
+            + $"its data may then be replaced by that cluster's";
 
     /// <summary>The minimum interval between log lines, because a refused peer retries every second.</summary>
     private const long LogEveryMs = 60_000;

@@ -23,7 +23,10 @@ internal sealed class ClusterRecordFile(IDisk disk, string directory)
     public string FilePath => _file.FilePath;
 
     /// <summary>Reads the record.</summary>
-    /// <param name="membership">The cluster that redis-cli has added the node to, if any. The id is derived from that cluster's random secret, which never changes. A record with a different id is left over from before the operator removed the node's cluster-config-file, which is how a new cluster is formed in Redis.</param>
+    /// <param name="membership">
+    /// The cluster that redis-cli has added the node to, if any. The id is derived from that cluster's random secret, which never changes. A record with a
+    /// different id is left over from before the operator removed the node's cluster-config-file, which is how a new cluster is formed in Redis.
+    /// </param>
     /// <exception cref="NodeStartException">The file is damaged or cannot be read.</exception>
     public ClusterRecord Read(ClusterMembership? membership)
     {
@@ -41,7 +44,8 @@ internal sealed class ClusterRecordFile(IDisk disk, string directory)
         catch (Exception problem) when (problem is FormatException or IOException or UnauthorizedAccessException)
         {
             throw new NodeStartException(
-                $"akkakv.data-dir: {FilePath} cannot be read: {problem.Message}. If this node belongs to the cluster that it is configured for, remove the file: the node learns its content again",
+                $"akkakv.data-dir: {FilePath} cannot be read: {problem.Message}. If this node belongs to the cluster that it is configured for, "
+                    + $"remove the file: the node learns its content again",
                 problem);
         }
     }

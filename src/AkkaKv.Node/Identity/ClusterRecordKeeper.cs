@@ -9,7 +9,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Identity;
 
-/// <summary>The cluster state that a data node or sentinel persists: the cluster id, which never changes once known, and on a data node the newest slot map. Owned by the node's actor. The file is written on another thread, so that no request or failover waits for the disk.</summary>
+/// <summary>
+/// The cluster state that a data node or sentinel persists: the cluster id, which never changes once known, and on a data node the newest slot map. Owned by
+/// the node's actor. The file is written on another thread, so that no request or failover waits for the disk.
+/// </summary>
 internal sealed class ClusterRecordKeeper
 {
     private readonly Machine _machine;
@@ -42,7 +45,8 @@ internal sealed class ClusterRecordKeeper
         {
             var cluster = settings.Cluster.Name;
             _choice = new ClusterIdChoice(
-                SentinelIds.Of(cluster, settings.Name), [.. settings.Sentinel.Voters.Where(name => !SentinelIds.Is(name)).Select(name => SentinelIds.Of(cluster, name))]);
+                SentinelIds.Of(cluster, settings.Name),
+                [.. settings.Sentinel.Voters.Where(name => !SentinelIds.Is(name)).Select(name => SentinelIds.Of(cluster, name))]);
         }
     }
 
@@ -62,7 +66,8 @@ internal sealed class ClusterRecordKeeper
     public bool IsPending => Record.ClusterId == ClusterIds.Pending;
 
     /// <summary>Whether a node with these settings keeps a cluster record. A router does not, because it has no directory.</summary>
-    public static bool IsKeptBy([NotNullWhen(true)] NodeSettings? settings) => settings is not null && (settings.Has(RoleSet.Data) || settings.Has(RoleSet.Sentinel));
+    public static bool IsKeptBy([NotNullWhen(true)] NodeSettings? settings) =>
+        settings is not null && (settings.Has(RoleSet.Data) || settings.Has(RoleSet.Sentinel));
 
     /// <summary>Waits for a running write, because the directory may be moved aside or reopened next.</summary>
     public void Close() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
@@ -98,7 +103,9 @@ internal sealed class ClusterRecordKeeper
     public void Forget(HostPort address) => Foreign = Foreign.With(address, isForeign: false);
 
     /// <summary>Resolves a pending cluster id and retries failed writes. Called every second.</summary>
-    /// <param name="knowsSlots">Whether the sentinels have agreed on a slot map. A new id is created only after that, because the map in turn waits for the data nodes of all shards.</param>
+    /// <param name="knowsSlots">
+    /// Whether the sentinels have agreed on a slot map. A new id is created only after that, because the map in turn waits for the data nodes of all shards.
+    /// </param>
     /// <param name="now">Monotonic milliseconds.</param>
     public void Tick(bool knowsSlots, long now)
     {
@@ -131,7 +138,8 @@ internal sealed class ClusterRecordKeeper
             if (_refusedVersion != map.Version && (map.Version != known.Version - 1 || !known.Follows(map)))
             {
                 _log.Warning(
-                    "A sentinel names slot map version {0}, which does not follow from version {1} in {2}. This node refuses it and keeps its keys. If that lasts, "
+                    "A sentinel names slot map version {0}, which does not follow from version {1} in {2}. This node refuses it and keeps its keys. "
+                        + "If that lasts, "
                     + "stop all sentinels and start them with empty directories: they learn the map from the data nodes",
                     map.Version, known.Version, _file.FilePath);
             }

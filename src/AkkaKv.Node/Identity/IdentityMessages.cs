@@ -17,7 +17,8 @@ internal sealed record ForeignNodes(ImmutableHashSet<HostPort> Addresses)
     public bool Has(HostPort address) => !Addresses.IsEmpty && Addresses.Contains(address);
 
     /// <summary>A copy with this address added or removed.</summary>
-    public ForeignNodes With(HostPort address, bool isForeign) => Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
+    public ForeignNodes With(HostPort address, bool isForeign) =>
+        Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
 }
 
 /// <summary>An update of the cluster record, from the node's actor to the keyspace and the sentinel of the same process.</summary>

@@ -10,10 +10,15 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan SaveTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>How long the node keeps running after a handover. Routers learn of the successor a moment later, and requests that they still send would otherwise have an unknown outcome.</summary>
+    /// <summary>
+    /// How long the node keeps running after a handover. Routers learn of the successor a moment later, and requests that they still send would otherwise have
+    /// an unknown outcome.
+    /// </summary>
     private static readonly TimeSpan HandoverGrace = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The drain timeout after the keyspace has saved. It answers nothing more then, so the router in its process may wait for replies that never come.</summary>
+    /// <summary>
+    /// The drain timeout after the keyspace has saved. It answers nothing more then, so the router in its process may wait for replies that never come.
+    /// </summary>
     private static readonly TimeSpan DrainAfterSaveMax = TimeSpan.FromSeconds(1);
 
     private volatile NodeState _state;
@@ -153,7 +158,9 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         });
     }
 
-    /// <summary>Lets a replica take over, so that writers wait for milliseconds and lose nothing. After a timeout the sentinels replace the master once it is gone.</summary>
+    /// <summary>
+    /// Lets a replica take over, so that writers wait for milliseconds and lose nothing. After a timeout the sentinels replace the master once it is gone.
+    /// </summary>
     private void HandOver(Action next)
     {
         if (!parts.HasLease || _outcome.AssignmentChange is not null)

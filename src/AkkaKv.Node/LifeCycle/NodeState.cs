@@ -11,7 +11,8 @@ namespace AkkaKv.Node.LifeCycle;
 ///   stop or failed start, in any state above                         ↓
 ///   └───────────────────────────────────────────────────────────→ Draining → FinalHandover → FinalSave → Terminating → Stopped
 /// </code>
-/// A node skips the states of roles that it does not have. An internal error leads from any state straight to <see cref="Terminating"/>. Membership in the cluster is independent of these states: see <see cref="RejoinLoop"/>.
+/// A node skips the states of roles that it does not have. An internal error leads from any state straight to <see cref="Terminating"/>. Membership in the
+/// cluster is independent of these states: see <see cref="RejoinLoop"/>.
 /// </remarks>
 public enum NodeState
 {

@@ -2,10 +2,16 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.LifeCycle;
 
-/// <summary>Fits the client limit to the process's file descriptor limit (<c>ulimit -n</c>). As in Redis, the descriptor limit is raised as far as the system allows, and <c>maxclients</c> is lowered if that is not enough.</summary>
+/// <summary>
+/// Fits the client limit to the process's file descriptor limit (<c>ulimit -n</c>). As in Redis, the descriptor limit is raised as far as the system allows,
+/// and <c>maxclients</c> is lowered if that is not enough.
+/// </summary>
 internal static class OpenFileLimit
 {
-    /// <summary>Descriptors not available to clients. .NET keeps two per assembly, about 110 in a small node; the rest are for files, replicas, sentinels and the other uses for which Redis reserves 32.</summary>
+    /// <summary>
+    /// Descriptors not available to clients. .NET keeps two per assembly, about 110 in a small node; the rest are for files, replicas, sentinels and the other
+    /// uses for which Redis reserves 32.
+    /// </summary>
     public const int Reserved = 256;
 
     /// <summary>The <c>maxclients</c> to start with: <paramref name="wanted"/>, or less if there are too few descriptors.</summary>
@@ -26,7 +32,8 @@ internal static class OpenFileLimit
         if (possible < wanted)
         {
             log.Warning(
-                "Current maximum open files is {0}. maxclients has been reduced to {1} to compensate for low ulimit. If you need higher maxclients increase 'ulimit -n'.",
+                "Current maximum open files is {0}. maxclients has been reduced to {1} to compensate for low ulimit. "
+                    + "If you need higher maxclients increase 'ulimit -n'.",
                 descriptors + Reserved, possible);
         }
 

@@ -22,7 +22,9 @@ internal sealed class ExportState(long startedAt)
     /// <summary>When to try again, and when to give up.</summary>
     public MoveProgress Progress { get; } = new(startedAt);
 
-    /// <summary>The move's outcome. During <see cref="Cancelling"/>, the outcome it will have unless the sentinels have completed it. Null before that.</summary>
+    /// <summary>
+    /// The move's outcome. During <see cref="Cancelling"/>, the outcome it will have unless the sentinels have completed it. Null before that.
+    /// </summary>
     public MoveOutcome? Outcome { get; private set; }
 
     /// <summary>The last problem that the move ran into; empty if there was none.</summary>

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>One CLUSTER MIGRATION IMPORT at the target: asks the source to start a move, then polls its status. It only observes, so losing it loses no data. The result from the source is final only once the move is gone from this node's slot map, because the sentinels may complete a move whose source has failed.</summary>
+/// <summary>
+/// One CLUSTER MIGRATION IMPORT at the target: asks the source to start a move, then polls its status. It only observes, so losing it loses no data. The result
+/// from the source is final only once the move is gone from this node's slot map, because the sentinels may complete a move whose source has failed.
+/// </summary>
 internal sealed class ImportRequest
 {
     private const long AskEveryMs = 250;
@@ -28,7 +31,8 @@ internal sealed class ImportRequest
     }
 
     /// <summary>The task's status, for operators.</summary>
-    public SlotMigrationTask Report => !IsOver && IsMoving ? _task with { State = _host.Cluster.Holds(_task.Slots[0].First) ? "takeover" : "streaming-buffer" } : _task;
+    public SlotMigrationTask Report =>
+        !IsOver && IsMoving ? _task with { State = _host.Cluster.Holds(_task.Slots[0].First) ? "takeover" : "streaming-buffer" } : _task;
 
     private bool IsOver => _task.EndedAtMs is not null;
 
@@ -73,7 +77,8 @@ internal sealed class ImportRequest
         }
     }
 
-    private static string FieldOf(RespValue status, string name) => status.Items.Chunk(2).FirstOrDefault(pair => pair is [var key, _] && key.Text == name)?[1].Text ?? "";
+    private static string FieldOf(RespValue status, string name) =>
+        status.Items.Chunk(2).FirstOrDefault(pair => pair is [var key, _] && key.Text == name)?[1].Text ?? "";
 
     private void End(string state, string error) => _task = _task with { State = state, Error = error, EndedAtMs = _host.NowMs };
 
@@ -92,7 +97,8 @@ internal sealed class ImportRequest
         }
 
         _isCalling = true;
-        var request = RespRequest.Of(new ConnectRequest(source.Host, source.Port, _host.Tls()), AnswerMax, commands) with { Logins = _host.Login(), Traffic = _host.Traffic };
+        var request = RespRequest.Of(new ConnectRequest(source.Host, source.Port, _host.Tls()), AnswerMax,
+            commands) with { Logins = _host.Login(), Traffic = _host.Traffic };
         RespCall.Start(_host.Machine.Network, _host.Machine.Workers, request, outcome => _host.Keyspace.Post(new Answered(this, answered, outcome)));
     }
 
@@ -118,7 +124,9 @@ internal sealed class ImportRequest
 
         if (answer.Items is not [var status, ..])
         {
-            _verdict = _isCancelWanted ? (SlotMigrationTask.Canceled, "") : (SlotMigrationTask.Failed, "the source has dropped the move, or is no longer the master of its shard");
+            _verdict = _isCancelWanted
+                ? (SlotMigrationTask.Canceled, "")
+                : (SlotMigrationTask.Failed, "the source has dropped the move, or is no longer the master of its shard");
             return;
         }
 

@@ -11,7 +11,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Sends a slot move's data to the target over one connection: the definitions that all shards share, a snapshot of the keys, then every later write. Used on the keyspace's turn.</summary>
+/// <summary>
+/// Sends a slot move's data to the target over one connection: the definitions that all shards share, a snapshot of the keys, then every later write. Used on
+/// the keyspace's turn.
+/// </summary>
 internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
 {
     /// <summary>The most unanswered commands at the target: during the copy, and for the target to count as caught up.</summary>
@@ -56,7 +59,8 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
 
     /// <summary>Whether the writes to the slots during the copy exceed the buffer limit.</summary>
     /// <remarks>Writes queued in the connection count too. The copy queued ahead of them does not, because a single value may exceed the limit.</remarks>
-    public bool IsOverrun => _stream!.Output.Length + Math.Min(link.UnsentBytes, _streamedBytes) > StreamBytesMax(host.Engine.Settings.MaxMemory, host.Engine.Server.Facts.SystemMemory);
+    public bool IsOverrun => _stream!.Output.Length + Math.Min(link.UnsentBytes, _streamedBytes) > StreamBytesMax(
+        host.Engine.Settings.MaxMemory, host.Engine.Server.Facts.SystemMemory);
 
     /// <summary>Whether the target can take more keys now.</summary>
     public bool HasRoom => link.UnsentBytes < UnsentBytesMax && Unanswered < UnansweredMax;
@@ -91,7 +95,10 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         Send(request);
     }
 
-    /// <summary>Sends a write that changes nothing. Only a serving master accepts it, and with a quorum the reply means that a majority has everything sent before. IMPORTSLOTS proves neither, and for empty slots the target would get no other command.</summary>
+    /// <summary>
+    /// Sends a write that changes nothing. Only a serving master accepts it, and with a quorum the reply means that a majority has everything sent before.
+    /// IMPORTSLOTS proves neither, and for empty slots the target would get no other command.
+    /// </summary>
     public void SendProbe() => Send("DEL", _probeKey ??= FindProbeKey());
 
     /// <summary>Sends a request.</summary>
@@ -149,7 +156,9 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         return true;
     }
 
-    /// <summary>Sends the buffered writes. Returns false if there are none, or if the target is too far behind and <paramref name="everything"/> is not set.</summary>
+    /// <summary>
+    /// Sends the buffered writes. Returns false if there are none, or if the target is too far behind and <paramref name="everything"/> is not set.
+    /// </summary>
     public bool SendWrites(bool everything = false)
     {
         if (!HasWrites || (Unanswered >= UnansweredMax && !everything))
@@ -229,7 +238,10 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         }
     }
 
-    /// <summary>Sends the search index definitions. The target applies them only if it has no slots, and has dropped its own by then. They are always sent, so that an earlier release refuses keys that it would not index.</summary>
+    /// <summary>
+    /// Sends the search index definitions. The target applies them only if it has no slots, and has dropped its own by then. They are always sent, so that an
+    /// earlier release refuses keys that it would not index.
+    /// </summary>
     private void SendIndexes()
     {
         var indexes = IndexSet.Of(host.Engine.Indexes.GetDefinitionRequests());

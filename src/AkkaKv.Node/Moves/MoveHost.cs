@@ -34,7 +34,8 @@ internal sealed class MoveHost(DataNodeContext context, CommandEngine engine, Re
     public ShardQuorum Quorum => replication.Quorum;
 
     /// <summary>The term in which this node serves as master, always 0 without a quorum; null if it is not serving now.</summary>
-    public long? ServingTerm => Engine.Replication.IsReplica || Engine.Replication.IsFenced || Engine.Pause.AwaitsLease || Engine.Server.Loading is not null ? null
+    public long? ServingTerm =>
+        Engine.Replication.IsReplica || Engine.Replication.IsFenced || Engine.Pause.AwaitsLease || Engine.Server.Loading is not null ? null
         : !Quorum.IsOn ? 0
         : Quorum.AnswerableOffset >= 0 ? Quorum.MemberState.Epoch : null;
 

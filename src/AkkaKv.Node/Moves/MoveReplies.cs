@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>The replies on a <see cref="MoveLink"/>: their count, the first error, and the text of one selected reply. Written by the socket's thread and read by the keyspace's.</summary>
+/// <summary>
+/// The replies on a <see cref="MoveLink"/>: their count, the first error, and the text of one selected reply. Written by the socket's thread and read by the
+/// keyspace's.
+/// </summary>
 internal sealed class MoveReplies
 {
     private readonly Lock _lock = new();

@@ -16,7 +16,8 @@ internal static class RoleRequest
     public static void Send(MoveHost host, ShardNode master, ShardNode self)
     {
         var request = RespRequest.Of(
-            new ConnectRequest(master.Host, master.Port, host.Tls()), AnswerMax, [.. host.Login(), ["FAILOVER", "TO", self.Host, $"{self.Port}", "TIMEOUT", $"{HandoverMaxMs}"]]);
+            new ConnectRequest(master.Host, master.Port, host.Tls()), AnswerMax,
+            [.. host.Login(), ["FAILOVER", "TO", self.Host, $"{self.Port}", "TIMEOUT", $"{HandoverMaxMs}"]]);
         RespCall.Start(host.Machine.Network, host.Machine.Workers, request with { Traffic = host.Traffic }, outcome =>
         {
             if (outcome.Error is { } error)

@@ -33,7 +33,8 @@ internal sealed class SlotMover
 
     /// <summary>The queued moves, newest first.</summary>
     public IReadOnlyList<SlotMoveReport> Waiting =>
-        [.. _waiting.Select(waiting => new SlotMoveReport(waiting.Move, waiting.AskedAtMs, waiting.AskedAtMs, "connecting", "", 0, 0, 0) { TaskId = waiting.TaskId }).Reverse()];
+        [.. _waiting.Select(waiting =>
+            new SlotMoveReport(waiting.Move, waiting.AskedAtMs, waiting.AskedAtMs, "connecting", "", 0, 0, 0) { TaskId = waiting.TaskId }).Reverse()];
 
     /// <summary>The moves that have started, newest first.</summary>
     public IReadOnlyList<SlotMoveReport> Reports => [.. _transfers.Select(transfer => transfer.Report).Reverse()];
@@ -51,7 +52,8 @@ internal sealed class SlotMover
     public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {SourceTerm.NotServing}" : null;
 
     /// <summary>Whether a slot is moving or queued to move.</summary>
-    public bool IsMoving(int slot) => Cluster.View.Map?.MoveOf(slot) is not null || Current?.Move.Has(slot) == true || _waiting.Exists(waiting => waiting.Move.Has(slot));
+    public bool IsMoving(int slot) =>
+        Cluster.View.Map?.MoveOf(slot) is not null || Current?.Move.Has(slot) == true || _waiting.Exists(waiting => waiting.Move.Has(slot));
 
     /// <summary>Sets whether the shard is to be drained of all slots, or get its share again.</summary>
     public void Leave(bool leaves)
@@ -132,7 +134,8 @@ internal sealed class SlotMover
     }
 
     /// <summary>Cancels one move. Returns false if it is over, or the sentinels are deciding it.</summary>
-    public bool Cancel(SlotMove move) => _waiting.RemoveAll(waiting => waiting.Move == move) > 0 || (Current is { } current && current.Move == move && current.Cancel());
+    public bool Cancel(SlotMove move) =>
+        _waiting.RemoveAll(waiting => waiting.Move == move) > 0 || (Current is { } current && current.Move == move && current.Cancel());
 
     /// <summary>Cancels the move of one slot, unless the sentinels are deciding it. The move restarts with its other slots.</summary>
     public void Cancel(int slot)
@@ -183,7 +186,8 @@ internal sealed class SlotMover
         if (Now >= _loadAt)
         {
             _loadAt = Now + LoadReportIntervalMs;
-            _host.ReportLoad(new ShardLoad(Cluster.ShardName, _host.Engine.Store.UsedMemory, _host.Engine.Statistics.Commands.PerSecond) { Leaves = _isLeaving, IsIndivisible = _giver.IsIndivisible });
+            _host.ReportLoad(new ShardLoad(Cluster.ShardName, _host.Engine.Store.UsedMemory,
+                _host.Engine.Statistics.Commands.PerSecond) { Leaves = _isLeaving, IsIndivisible = _giver.IsIndivisible });
         }
 
         Current?.Tick();

@@ -44,7 +44,8 @@ internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotMigration
     /// <summary>Updates the newest import, the only one that can be running. Called several times a second, and when the slot map changes.</summary>
     public void Poll() => _imports.LastOrDefault()?.Poll();
 
-    private static SlotMigrationTask TaskOf(SlotMoveReport report) => new(report.TaskId ?? report.Move.Id, report.Move.Slots, report.Move.From, report.Move.To, report.CreatedAtMs)
+    private static SlotMigrationTask TaskOf(SlotMoveReport report) =>
+        new(report.TaskId ?? report.Move.Id, report.Move.Slots, report.Move.From, report.Move.To, report.CreatedAtMs)
     {
         State = report.State switch
         {

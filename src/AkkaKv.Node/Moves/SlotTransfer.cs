@@ -7,10 +7,13 @@ using static AkkaKv.Node.Moves.ExportStage;
 namespace AkkaKv.Node.Moves;
 
 /// <summary>
-/// One move of slots to another shard, on the keyspace's turn. It has the sentinels record the move, makes attempts until one has delivered all keys (<see cref="TransferAttempt"/>), and asks the
-/// sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure before that changes nothing.
+/// One move of slots to another shard, on the keyspace's turn. It has the sentinels record the move, makes attempts until one has delivered all keys
+/// (<see cref="TransferAttempt"/>), and asks the sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure before
+/// that changes nothing.
 /// </summary>
-/// <remarks>Every step towards the handover requires a serving master, in the term in which the move began (<see cref="SourceTerm"/>). Any master may safely cancel.</remarks>
+/// <remarks>
+/// Every step towards the handover requires a serving master, in the term in which the move began (<see cref="SourceTerm"/>). Any master may safely cancel.
+/// </remarks>
 internal sealed class SlotTransfer
 {
     private const long FindTargetAgainAfterMs = 100;
@@ -57,7 +60,8 @@ internal sealed class SlotTransfer
 
     /// <summary>The move's status, for operators.</summary>
     public SlotMoveReport Report => new(
-        Move, _createdAtMs, _createdAtMs + _state.Progress.ActiveAt - _startedAt, _state.Name, _state.Outcome?.Reason ?? _state.Problem, _history.KeysSent, _attempt?.UnsentBytes ?? 0, _pauseMs)
+        Move, _createdAtMs, _createdAtMs + _state.Progress.ActiveAt - _startedAt, _state.Name, _state.Outcome?.Reason ?? _state.Problem, _history.KeysSent,
+        _attempt?.UnsentBytes ?? 0, _pauseMs)
     {
         IsBeingChecked = !_history.HasPassedChecks && Stage != Over,
         TaskId = TaskId,
@@ -83,7 +87,8 @@ internal sealed class SlotTransfer
 
     /// <summary>Ends the move because the node is no longer a master. The next master cleans up the rest.</summary>
     public void RoleLost() =>
-        End(new MoveOutcome.Failed($"this node is no longer the master of its shard{(Stage == Deciding ? "; the sentinels may still complete the move, see CLUSTER SHARDS" : "")}"));
+        End(new MoveOutcome.Failed(
+            $"this node is no longer the master of its shard{(Stage == Deciding ? "; the sentinels may still complete the move, see CLUSTER SHARDS" : "")}"));
 
     /// <summary>Handles a newer slot map.</summary>
     public void OnMap(SlotMap map)
@@ -186,14 +191,16 @@ internal sealed class SlotTransfer
         AskSentinels();
     }
 
-    private void AskSentinels() => _sentinels.Ask(Stage switch { Announcing => SlotChangeKind.Begin, Deciding => SlotChangeKind.Complete, _ => SlotChangeKind.Cancel });
+    private void AskSentinels() =>
+        _sentinels.Ask(Stage switch { Announcing => SlotChangeKind.Begin, Deciding => SlotChangeKind.Complete, _ => SlotChangeKind.Cancel });
 
     private void Connect()
     {
         _connectAt = null;
         if (_host.Cluster.View.Find(Move.To)?.Master is { } master)
         {
-            _host.Machine.Network.Connect(new ConnectRequest(master.Host, master.Port, _host.Tls()), result => _host.Keyspace.Post(new Connected(this, result)));
+            _host.Machine.Network.Connect(
+                new ConnectRequest(master.Host, master.Port, _host.Tls()), result => _host.Keyspace.Post(new Connected(this, result)));
         }
         else
         {
@@ -256,7 +263,8 @@ internal sealed class SlotTransfer
     }
 
     private void GiveUpForLackOfProgress(string reason) => GiveUp(new MoveOutcome.Failed(
-        $"no progress for {MoveProgress.StallTimeoutMs / 1000} s: {(reason.Length > 0 ? reason : "the target does not answer, or cannot keep up with the writes")}"));
+        $"no progress for {MoveProgress.StallTimeoutMs / 1000} s: "
+            + $"{(reason.Length > 0 ? reason : "the target does not answer, or cannot keep up with the writes")}"));
 
     private void GiveUp(MoveOutcome outcome)
     {

@@ -1,6 +1,9 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Ties a slot move to the source master's term. Only a serving master is known to have every acknowledged write, and only within one term is it certain that no other master has accepted writes since the copy began.</summary>
+/// <summary>
+/// Ties a slot move to the source master's term. Only a serving master is known to have every acknowledged write, and only within one term is it certain that
+/// no other master has accepted writes since the copy began.
+/// </summary>
 /// <remarks>Time is monotonic milliseconds.</remarks>
 internal sealed class SourceTerm
 {
@@ -8,7 +11,8 @@ internal sealed class SourceTerm
     public const long PauseMaxMs = 10_000;
 
     /// <summary>The error text for a master that cannot move slots because it is not serving.</summary>
-    public const string NotServing = "this master does not serve its shard (it has no lease, or does not know that it has every acknowledged write); start the shard's other nodes and check the sentinels";
+    public const string NotServing = "this master does not serve its shard (it has no lease, or does not know that it has every acknowledged write); "
+        + "start the shard's other nodes and check the sentinels";
 
     private long? _term;
     private long? _pausedSince;

@@ -1,6 +1,8 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Delays automatic moves to a shard after a move to it has failed, doubling the delay with each failure. Moves requested by an operator are not delayed.</summary>
+/// <summary>
+/// Delays automatic moves to a shard after a move to it has failed, doubling the delay with each failure. Moves requested by an operator are not delayed.
+/// </summary>
 /// <remarks>Time is monotonic milliseconds.</remarks>
 internal sealed class TargetBackOff
 {

@@ -29,7 +29,8 @@ internal sealed record TargetFacts(long? RoomBytes, bool HasQuorum)
 
     /// <summary>Why keys of this total size do not fit on the target; null if they fit.</summary>
     public string? Refusal(long bytes) => bytes > RoomBytes
-        ? string.Create(CultureInfo.InvariantCulture, $"the slots take {bytes} bytes, and the target has room for {RoomBytes}; raise its maxmemory, or move fewer slots")
+        ? string.Create(
+            CultureInfo.InvariantCulture, $"the slots take {bytes} bytes, and the target has room for {RoomBytes}; raise its maxmemory, or move fewer slots")
         : null;
 
     /// <summary>The part of the data that the policy may evict. For volatile policies it is an estimate, by the number of keys with a TTL.</summary>
@@ -46,6 +47,7 @@ internal sealed record TargetFacts(long? RoomBytes, bool HasQuorum)
         long Sum(string counter) => fields
             .Where(field => field.Key.StartsWith("db", StringComparison.Ordinal))
             .SelectMany(field => field.Value.Split(','))
-            .Sum(part => part.Split('=') is [var name, var value] && name == counter && long.TryParse(value, CultureInfo.InvariantCulture, out var count) ? count : 0);
+            .Sum(part => part.Split('=') is [var name, var value] && name == counter
+                && long.TryParse(value, CultureInfo.InvariantCulture, out var count) ? count : 0);
     }
 }

@@ -4,7 +4,10 @@ using static AkkaKv.Node.Moves.ExportStage;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>One attempt to give the target all keys of the moving slots, over one connection: the stages from <see cref="Clearing"/> to <see cref="HandingOver"/>. Used on the keyspace's turn.</summary>
+/// <summary>
+/// One attempt to give the target all keys of the moving slots, over one connection: the stages from <see cref="Clearing"/> to <see cref="HandingOver"/>. Used
+/// on the keyspace's turn.
+/// </summary>
 internal sealed class TransferAttempt
 {
     private const long HoldMaxMs = 2_000;
@@ -73,12 +76,14 @@ internal sealed class TransferAttempt
             Clearing when isAnswered && !_isStartRefused => AskForFacts(),
             Checking when isAnswered => Check(),
             Measuring => Measure(),
-            Copying or Following when _feed.IsOverrun => new AttemptResult.GiveUp("more was written to the slots than can be kept while they are copied: move fewer at a time"),
+            Copying or Following when _feed.IsOverrun =>
+                new AttemptResult.GiveUp("more was written to the slots than can be kept while they are copied: move fewer at a time"),
             Copying => Copy(),
             Following => Follow(),
             AwaitingReplica when isAnswered => OnReplicaCount(),
             HandingOver when isAnswered => new AttemptResult.Delivered(),
-            AwaitingReplica or HandingOver when Now - _history.HeldSince >= HoldMaxMs => new AttemptResult.Retry("the target has not confirmed everything in time"),
+            AwaitingReplica or HandingOver when Now - _history.HeldSince >= HoldMaxMs =>
+                new AttemptResult.Retry("the target has not confirmed everything in time"),
             _ => null,
         };
     }

@@ -9,7 +9,10 @@ namespace AkkaKv.Node.Moves;
 /// <param name="tick">Checks the move's timeouts, then advances the attempt.</param>
 internal sealed class TransferPacer(MoveHost host, ExportState state, Action step, Action tick) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>The pause between two pieces, about as long as one takes. On a small machine, two masters copying at full speed would leave no processor time for clients.</summary>
+    /// <summary>
+    /// The pause between two pieces, about as long as one takes. On a small machine, two masters copying at full speed would leave no processor time for
+    /// clients.
+    /// </summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(1);
 
     private int _isRequested;
@@ -18,7 +21,9 @@ internal sealed class TransferPacer(MoveHost host, ExportState state, Action ste
     private volatile bool _rests;
 
     /// <summary>Requests a turn. Safe from any thread.</summary>
-    /// <remarks>A worker posts the message, because the posting thread executes everything in the mailbox, which would keep a socket thread from its other clients.</remarks>
+    /// <remarks>
+    /// A worker posts the message, because the posting thread executes everything in the mailbox, which would keep a socket thread from its other clients.
+    /// </remarks>
     public void RequestTurn()
     {
         if (Interlocked.Exchange(ref _isRequested, 1) != 0)
@@ -37,7 +42,10 @@ internal sealed class TransferPacer(MoveHost host, ExportState state, Action ste
     }
 
     /// <summary>Requests a turn for a timeout that ends before the next cron. Replaces the previous such request.</summary>
-    /// <remarks>A turn that finds the move still waiting requests the next. If earlier requests stayed active, every write and every cron would add a timer that repeats while the move waits.</remarks>
+    /// <remarks>
+    /// A turn that finds the move still waiting requests the next. If earlier requests stayed active, every write and every cron would add a timer that repeats
+    /// while the move waits.
+    /// </remarks>
     public void TickAfter(long delayMs)
     {
         var request = ++_latestTickRequest;

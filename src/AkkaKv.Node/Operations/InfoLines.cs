@@ -39,14 +39,16 @@ public sealed class InfoLines
     public double Number(string name) => NumberOf(this[name]);
 
     /// <summary>The value of a field as an integer; null if it is not one.</summary>
-    public long? Integer(string name) => long.TryParse(this[name], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) ? number : null;
+    public long? Integer(string name) =>
+        long.TryParse(this[name], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) ? number : null;
 
     /// <summary>The address formed by a host field and a port field.</summary>
     public HostPort Address(string host, string port) => new(this[host], (int)Number(port));
 
     /// <summary>The parts of a value like <c>keys=1,expires=0</c>.</summary>
     public static Dictionary<string, string> Parts(string value) =>
-        value.Split(',').Select(part => part.Split('=', 2)).Where(part => part.Length == 2).DistinctBy(part => part[0]).ToDictionary(part => part[0], part => part[1], StringComparer.Ordinal);
+        value.Split(',').Select(part => part.Split('=', 2)).Where(part => part.Length == 2).DistinctBy(part => part[0])
+            .ToDictionary(part => part[0], part => part[1], StringComparer.Ordinal);
 
     /// <summary>Parses a number; <c>ok</c> and <c>up</c> count as 1, other words as 0.</summary>
     public static double NumberOf(string value) =>

@@ -32,13 +32,18 @@ public static class NodeHealth
         var info = new InfoLines(data.Info);
         return info["loading"] != "0" ? "loads its data, or waits for the sentinels to name the master"
             : info["quorum_problem"] is { Length: > 0 } problem ? problem
-            : info["quorum_serving"] == "0" ? "cannot know yet whether it has every acknowledged write: it waits for its lease, or for a majority of the data nodes to confirm it as master"
+            : info["quorum_serving"] == "0"
+                ? "cannot know yet whether it has every acknowledged write: it waits for its lease, or for a majority of the data nodes to confirm it as master"
             : info["role"] == "slave" && info["master_link_status"] != "up" ? $"has no link to its master {info.Address("master_host", "master_port")}"
-            : QuorumReport.TryRead(info["quorum_standing"]) is { IsWhole: false } quorum && quorum.Members.Contains(quorum.Name) ? "is catching up, and does not count in its quorum yet"
+            : QuorumReport.TryRead(info["quorum_standing"]) is { IsWhole: false } quorum && quorum.Members.Contains(quorum.Name)
+                ? "is catching up, and does not count in its quorum yet"
             : null;
     }
 
-    /// <summary>Why a router is not ready, or null. One shard being down does not count: that would take all routers out of service at once, and the healthy shards with them.</summary>
+    /// <summary>
+    /// Why a router is not ready, or null. One shard being down does not count: that would take all routers out of service at once, and the healthy shards with
+    /// them.
+    /// </summary>
     public static string? RouterProblem(RouterReport router, bool isStopping) =>
         isStopping ? "is stopping"
         : router.Masters.FirstOrDefault(master => master.Master is null) is { Name: { } unknown } ? $"no sentinel has said where the master {unknown} is"

@@ -4,7 +4,10 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Node.Operations;
 
-/// <summary>Converts a complete <see cref="SentinelOutlook"/> to and from JSON, for nodes with a different version of the records. The format is a superset of the one that <see cref="SentinelViewWriter"/> and earlier releases write.</summary>
+/// <summary>
+/// Converts a complete <see cref="SentinelOutlook"/> to and from JSON, for nodes with a different version of the records. The format is a superset of the one
+/// that <see cref="SentinelViewWriter"/> and earlier releases write.
+/// </summary>
 internal static class OutlookJson
 {
     public static SentinelView Write(SentinelOutlook outlook) => new(JsonSerializer.Serialize(outlook, OutlookJsonContext.Default.SentinelOutlook));
@@ -14,7 +17,9 @@ internal static class OutlookJson
     {
         try
         {
-            return JsonSerializer.Deserialize(view.Json, OutlookJsonContext.Default.SentinelOutlook) is { Masters: not null, Events: not null } outlook ? outlook : null;
+            return JsonSerializer.Deserialize(view.Json, OutlookJsonContext.Default.SentinelOutlook) is { Masters: not null, Events: not null } outlook
+                ? outlook
+                : null;
         }
         catch (JsonException)
         {

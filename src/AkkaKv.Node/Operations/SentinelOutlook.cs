@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Operations;
 
 /// <summary>A sentinel's view of the cluster, for the status page of any node. It contains no secrets.</summary>
-/// <remarks>These records are serialised by Hyperion, which sends type names followed by unnamed fields. Both sides must therefore have the same records: a sentinel sends them only to a node that has asked with the same <see cref="Version"/>, and a <see cref="SentinelView"/> to any other.</remarks>
+/// <remarks>
+/// These records are serialised by Hyperion, which sends type names followed by unnamed fields. Both sides must therefore have the same records: a sentinel
+/// sends them only to a node that has asked with the same <see cref="Version"/>, and a <see cref="SentinelView"/> to any other.
+/// </remarks>
 /// <param name="Masters">The masters that it watches.</param>
 /// <param name="Events">Its latest events.</param>
 public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Events)
@@ -54,7 +57,8 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     internal static SentinelOutlook Example => new(
         [
             new MasterOutlook(
-                "shard1", "0-16383", "ok", "10.0.0.1:6379", 3, 2, "", 3, [new InstanceOutlook("10.0.0.1:6379", true, "ok", 42)], [new PeerOutlook("10.0.0.2:26379", false, true)],
+                "shard1", "0-16383", "ok", "10.0.0.1:6379", 3, 2, "", 3, [new InstanceOutlook("10.0.0.1:6379", true, "ok", 42)],
+                [new PeerOutlook("10.0.0.2:26379", false, true)],
                 [new FailoverOutlook(3, "10.0.0.3:6379", null, true, "aborted", 1_000, [new StepOutlook("elected", 5)])]),
         ],
         [new EventOutlook(2_000, "+sdown", "master shard1 10.0.0.3 6379")])
@@ -77,16 +81,19 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     };
 
     private static MasterOutlook Of(MasterReport master, SlotMap? slots, DateTimeOffset now) => new(
-        master.Name, slots is null ? null : string.Join(' ', slots.RangesOf(master.Name)), master.Status, master.Address.ToString(), master.ConfigEpoch, master.Quorum, master.QuorumProblem,
+        master.Name, slots is null ? null : string.Join(' ', slots.RangesOf(master.Name)), master.Status, master.Address.ToString(), master.ConfigEpoch,
+        master.Quorum, master.QuorumProblem,
         master.DataNodesCounting,
         [.. master.Instances.Select(node => Of(node, node.Address == master.Address))],
-        [.. master.Sentinels.Select(peer => new PeerOutlook(peer.Address.ToString(), peer.IsDown, peer.SeesMasterDown) { Id = peer.Id, SilentMs = peer.SilentMs })],
+        [.. master.Sentinels.Select(
+            peer => new PeerOutlook(peer.Address.ToString(), peer.IsDown, peer.SeesMasterDown) { Id = peer.Id, SilentMs = peer.SilentMs })],
         [.. master.Failovers.Select(failover => Of(failover, now))])
     {
         HasPast = master.HasPast,
     };
 
-    private static InstanceOutlook Of(InstanceReport node, bool isMaster) => new(node.Address.ToString(), isMaster, node.IsDown ? "down" : node.IsInStep ? "ok" : "behind", node.Offset)
+    private static InstanceOutlook Of(InstanceReport node, bool isMaster) =>
+        new(node.Address.ToString(), isMaster, node.IsDown ? "down" : node.IsInStep ? "ok" : "behind", node.Offset)
     {
         Info = ObservedNode.Excerpt(node.Contact.Info),
         InfoAgeMs = node.Contact.InfoAgeMs,
@@ -96,13 +103,15 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     };
 
     private static FailoverOutlook Of(FailoverReport failover, DateTimeOffset now) => new(
-        failover.Epoch, failover.From.ToString(), failover.To?.ToString(), failover.Manual, failover.Outcome, now.ToUnixTimeMilliseconds() - failover.BeganMsAgo,
+        failover.Epoch, failover.From.ToString(), failover.To?.ToString(), failover.Manual, failover.Outcome,
+        now.ToUnixTimeMilliseconds() - failover.BeganMsAgo,
         [.. failover.Steps.Select(step => new StepOutlook(step.Name, step.Ms))]);
 }
 
 /// <summary>A watched master; see <see cref="MasterReport"/>. Its slots are null in a cluster without shards.</summary>
 public sealed record MasterOutlook(
-    string Name, string? Slots, string Status, string Address, long Epoch, int Quorum, string QuorumProblem, int DataNodesCounting, InstanceOutlook[] Nodes, PeerOutlook[] Sentinels,
+    string Name, string? Slots, string Status, string Address, long Epoch, int Quorum, string QuorumProblem, int DataNodesCounting, InstanceOutlook[] Nodes,
+    PeerOutlook[] Sentinels,
     FailoverOutlook[] Failovers)
 {
     /// <inheritdoc cref="MasterReport.HasPast"/>
@@ -152,12 +161,14 @@ public sealed record CredentialOutlook(bool ExpiresSoon, long SecondsLeft, bool 
     internal static CredentialOutlook Of(TlsReport? tls, bool hasSecretReloadFailed, long nowUnixMs)
     {
         var first = tls?.Certificates.Where(certificate => certificate.ExpiresSoon).MinBy(certificate => certificate.ExpiresAt);
-        return new(first is not null, (first?.ExpiresAt.ToUnixTimeMilliseconds() - nowUnixMs) / 1000 ?? 0, hasSecretReloadFailed || tls?.ReloadProblem is not null);
+        return new(
+            first is not null, (first?.ExpiresAt.ToUnixTimeMilliseconds() - nowUnixMs) / 1000 ?? 0, hasSecretReloadFailed || tls?.ReloadProblem is not null);
     }
 }
 
 /// <summary>A failover; see <see cref="FailoverReport"/>.</summary>
-public sealed record FailoverOutlook(long Epoch, string From, string? To, bool IsManual, string Outcome, [property: JsonPropertyName("at")] long AtUnixMs, StepOutlook[] Steps);
+public sealed record FailoverOutlook(
+    long Epoch, string From, string? To, bool IsManual, string Outcome, [property: JsonPropertyName("at")] long AtUnixMs, StepOutlook[] Steps);
 
 /// <summary>A phase of a failover, and how long after its beginning it was reached.</summary>
 public sealed record StepOutlook(string Name, long Ms);

@@ -2,7 +2,10 @@ using AkkaKv.Network;
 
 namespace AkkaKv.Node.Outbound;
 
-/// <summary>Opens connections for an actor, which gets each result as a message. A stopped actor reads no messages, so this class closes the sockets that it has not taken or that connect later. Safe from any thread.</summary>
+/// <summary>
+/// Opens connections for an actor, which gets each result as a message. A stopped actor reads no messages, so this class closes the sockets that it has not
+/// taken or that connect later. Safe from any thread.
+/// </summary>
 internal sealed class ActorConnector(INetwork network)
 {
     private readonly Lock _gate = new();

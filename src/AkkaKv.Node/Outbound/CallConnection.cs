@@ -18,7 +18,8 @@ internal interface IReplyListener
 /// <param name="traffic">Counts its bytes.</param>
 /// <param name="lineLengthMax">See <see cref="RespRequest.LineLengthMax"/>.</param>
 /// <param name="listener">Receives the replies.</param>
-internal sealed class CallConnection(ConnectedSocket socket, TrafficCounters traffic, int? lineLengthMax, IReplyListener listener) : TcpConnection(socket, traffic)
+internal sealed class CallConnection(ConnectedSocket socket, TrafficCounters traffic, int? lineLengthMax, IReplyListener listener)
+    : TcpConnection(socket, traffic)
 {
     private readonly ReplyScanner _scanner = new();
 

@@ -4,7 +4,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Outbound;
 
-/// <summary>One request to another server, on a connection of its own: connects, logs in, sends, collects the replies and closes. Safe from any thread.</summary>
+/// <summary>
+/// One request to another server, on a connection of its own: connects, logs in, sends, collects the replies and closes. Safe from any thread.
+/// </summary>
 internal sealed class RespCall : IReplyListener
 {
     /// <summary>The byte counts are checked this many times per timeout, so silence is detected up to one interval late.</summary>

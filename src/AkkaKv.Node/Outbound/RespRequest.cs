@@ -13,7 +13,10 @@ internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands,
     /// <summary>AUTH commands, which are tried until one is accepted. If none is, the call ends as after a refused preamble.</summary>
     public IReadOnlyList<string[]> Logins { get; init; } = [];
 
-    /// <summary>Commands such as SELECT that are sent one by one after the login. If one is refused, nothing more is sent, because later commands would have a different meaning.</summary>
+    /// <summary>
+    /// Commands such as SELECT that are sent one by one after the login. If one is refused, nothing more is sent, because later commands would have a different
+    /// meaning.
+    /// </summary>
     public IReadOnlyList<string[]> Preamble { get; init; } = [];
 
     /// <summary>The period that <see cref="Timeout"/> applies to.</summary>

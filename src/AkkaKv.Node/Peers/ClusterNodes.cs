@@ -4,7 +4,9 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Peers;
 
 /// <summary>The other nodes of the cluster, with their roles and shards.</summary>
-/// <remarks>A restarted node has the address of its predecessor, and the cluster may report the new one before it removes the old one. The uid tells them apart.</remarks>
+/// <remarks>
+/// A restarted node has the address of its predecessor, and the cluster may report the new one before it removes the old one. The uid tells them apart.
+/// </remarks>
 internal sealed class ClusterNodes
 {
     private readonly Dictionary<HostPort, (long Uid, string[] Roles)> _nodes = [];

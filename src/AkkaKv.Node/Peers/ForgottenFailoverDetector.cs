@@ -5,7 +5,10 @@ using AkkaKv.Routing;
 namespace AkkaKv.Node.Peers;
 
 /// <summary>Notices that the sentinels have forgotten a failover that this node remembers.</summary>
-/// <remarks>Sentinels that lost their state relearn a failover from a node only if they watch its master. If that master is gone, they keep naming another one with an older epoch. A sentinel that agrees with this node sends nothing, so one lagging sentinel proves nothing: a majority is needed.</remarks>
+/// <remarks>
+/// Sentinels that lost their state relearn a failover from a node only if they watch its master. If that master is gone, they keep naming another one with an
+/// older epoch. A sentinel that agrees with this node sends nothing, so one lagging sentinel proves nothing: a majority is needed.
+/// </remarks>
 /// <param name="countSentinels">How many sentinels this node knows.</param>
 /// <param name="clock">The time.</param>
 internal sealed class ForgottenFailoverDetector(Func<int> countSentinels, IClock clock)

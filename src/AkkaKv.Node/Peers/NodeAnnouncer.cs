@@ -15,7 +15,8 @@ namespace AkkaKv.Node.Peers;
 /// <param name="memory">The node's persistent cluster record; null for a router.</param>
 /// <param name="rejoin">Holds the node's view of the shards.</param>
 /// <param name="clock">The time.</param>
-internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, ClusterNodes members, NodeMessenger messenger, ClusterRecordKeeper? memory, RejoinState rejoin, IClock clock)
+internal sealed class NodeAnnouncer(
+    NodeAnnouncement self, LocalRoles local, ClusterNodes members, NodeMessenger messenger, ClusterRecordKeeper? memory, RejoinState rejoin, IClock clock)
 {
     /// <summary>How often a node repeats its announcement and its status, in case a message was lost.</summary>
     public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
@@ -74,7 +75,8 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
             PublishRecord();
 
             // The answer gives a data node the cluster id, or shows it that it is in the wrong cluster. Sentinels announce themselves to each other anyway.
-            if (local.Sentinel is not null && !memory.IsPending && !announcement.Roles.Contains(RoleNames.Sentinel) && !ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId))
+            if (local.Sentinel is not null && !memory.IsPending && !announcement.Roles.Contains(RoleNames.Sentinel)
+                && !ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId))
             {
                 sender.Post(Announcement);
             }
@@ -93,7 +95,10 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
         return true;
     }
 
-    /// <summary>Repeats the announcement; called every <see cref="RepeatInterval"/>. It goes only to the sentinels, because sending it to all nodes would be too much traffic in a large cluster.</summary>
+    /// <summary>
+    /// Repeats the announcement; called every <see cref="RepeatInterval"/>. It goes only to the sentinels, because sending it to all nodes would be too much
+    /// traffic in a large cluster.
+    /// </summary>
     /// <param name="ownAddress">This node's cluster port.</param>
     public void Repeat(HostPort ownAddress)
     {
@@ -111,14 +116,18 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
         messenger.TellRole(RoleNames.Sentinel, announcement);
         TellSeeds(announcement);
 
-        // A sentinel in this process must know its data node's shard too. Its answer repeats the slot map, which it may have sent before this node's actor existed.
+        // A sentinel in this process must know its data node's shard too. Its answer repeats the slot map, which it may have sent before this node's actor
+        // existed.
         if (self.ViewDigest is not null && (local.Keyspace ?? local.Router) is not null)
         {
             local.Sentinel?.Post(announcement);
         }
     }
 
-    /// <summary>Sends a changed cluster record to this node's keyspace and sentinel. A sentinel announces a new id to all nodes at once, because they refuse its orders until then.</summary>
+    /// <summary>
+    /// Sends a changed cluster record to this node's keyspace and sentinel. A sentinel announces a new id to all nodes at once, because they refuse its orders
+    /// until then.
+    /// </summary>
     public void PublishRecord()
     {
         var before = _remembered;
@@ -142,7 +151,10 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
         }
     }
 
-    /// <summary>A killed node becomes a member again only when all members agree that its former process is gone, which one broken link can prevent. Its clients reconnect earlier, so it gets the shards from the seed nodes meanwhile. A spare has no clients, and must not be assigned a shard before it is a member.</summary>
+    /// <summary>
+    /// A killed node becomes a member again only when all members agree that its former process is gone, which one broken link can prevent. Its clients
+    /// reconnect earlier, so it gets the shards from the seed nodes meanwhile. A spare has no clients, and must not be assigned a shard before it is a member.
+    /// </summary>
     private void TellSeeds(NodeMessage message)
     {
         var isSpare = self.ViewDigest is not null && self.MasterName.Length == 0 && local.Router is null && local.Sentinel is null;

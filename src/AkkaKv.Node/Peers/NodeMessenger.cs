@@ -21,7 +21,8 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, C
     {
         if (message is NodeAnnouncement || !IsForeign(node))
         {
-            links.At(node, ActorNames.Node).Post(message is SentinelNotice news && memory is not null ? news with { ClusterId = memory.Record.ClusterId } : message);
+            links.At(node, ActorNames.Node)
+                .Post(message is SentinelNotice news && memory is not null ? news with { ClusterId = memory.Record.ClusterId } : message);
         }
     }
 
@@ -46,7 +47,10 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, C
         }
     }
 
-    /// <summary>The other sentinels among the members or, if there are none, the seed nodes that may be sentinels. A restarted master gets its lease from those before it is a member again, and serves the slots of an interrupted move only after the move is cancelled.</summary>
+    /// <summary>
+    /// The other sentinels among the members or, if there are none, the seed nodes that may be sentinels. A restarted master gets its lease from those before
+    /// it is a member again, and serves the slots of an interrupted move only after the move is cancelled.
+    /// </summary>
     public List<HostPort> FindSentinels() => members.With(RoleNames.Sentinel).Any()
         ? [.. members.With(RoleNames.Sentinel)]
         : [.. links.Seeds.Where(seed => seed != links.Self && !members.Has(seed))];

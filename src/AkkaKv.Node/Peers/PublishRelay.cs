@@ -4,13 +4,16 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Peers;
 
-/// <summary>Forwards messages published on this node to the data nodes that do not get them by replication, within each node's <see cref="PublishWindow"/>.</summary>
+/// <summary>
+/// Forwards messages published on this node to the data nodes that do not get them by replication, within each node's <see cref="PublishWindow"/>.
+/// </summary>
 /// <param name="links">Reaches the other nodes.</param>
 /// <param name="members">The other nodes.</param>
 /// <param name="messenger">Knows the nodes of other clusters.</param>
 /// <param name="createProbe">Creates a message that a node answers with the given position.</param>
 /// <param name="warnOfDrops">Called every second with the number of messages dropped for a node, if any were.</param>
-internal sealed class PublishRelay(IClusterLinks links, ClusterNodes members, NodeMessenger messenger, Func<long, object> createProbe, Action<HostPort, long> warnOfDrops)
+internal sealed class PublishRelay(
+    IClusterLinks links, ClusterNodes members, NodeMessenger messenger, Func<long, object> createProbe, Action<HostPort, long> warnOfDrops)
 {
     private readonly Dictionary<HostPort, (PublishWindow Window, IMailbox Mailbox)> _targets = [];
 

@@ -1,6 +1,9 @@
 namespace AkkaKv.Node.Peers;
 
-/// <summary>Limits the published messages in flight to one other node, which remoting would otherwise queue without limit. A probe follows the messages, and its answer confirms that all earlier ones have arrived or are lost. Messages beyond the limit are dropped, since PUBLISH promises at-most-once delivery.</summary>
+/// <summary>
+/// Limits the published messages in flight to one other node, which remoting would otherwise queue without limit. A probe follows the messages, and its answer
+/// confirms that all earlier ones have arrived or are lost. Messages beyond the limit are dropped, since PUBLISH promises at-most-once delivery.
+/// </summary>
 internal sealed class PublishWindow
 {
     /// <summary>The most bytes that may be unconfirmed.</summary>

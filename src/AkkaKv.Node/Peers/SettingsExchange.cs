@@ -7,8 +7,12 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Peers;
 
-/// <summary>Fetches the cluster's users and settings from other data nodes while the keyspace needs them, and answers such requests; see <see cref="ClusterSettingsWait"/>.</summary>
-internal sealed class SettingsExchange(IMailbox keyspace, NodeAnnouncer announcer, ClusterNodes members, NodeMessenger messenger, RejoinState rejoin, ITurnScheduler turns, Machine machine)
+/// <summary>
+/// Fetches the cluster's users and settings from other data nodes while the keyspace needs them, and answers such requests; see
+/// <see cref="ClusterSettingsWait"/>.
+/// </summary>
+internal sealed class SettingsExchange(
+    IMailbox keyspace, NodeAnnouncer announcer, ClusterNodes members, NodeMessenger messenger, RejoinState rejoin, ITurnScheduler turns, Machine machine)
 {
     /// <summary>The number of nodes asked at a time. Only masters answer, and this node does not know which members are masters.</summary>
     private const int AskedNodesMax = 8;

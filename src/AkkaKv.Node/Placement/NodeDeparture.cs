@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Placement;
 
-/// <summary>Before a data node stops, asks the sentinels repeatedly until they confirm that its shard can do without it. <see cref="LeaveWait"/> decides when to give up.</summary>
+/// <summary>
+/// Before a data node stops, asks the sentinels repeatedly until they confirm that its shard can do without it. <see cref="LeaveWait"/> decides when to give
+/// up.
+/// </summary>
 internal sealed class NodeDeparture(
     NodeSettings settings, TimeSpan timeout, SentinelRefs sentinels, IClusterLinks links, IMailbox keyspace, ITurnScheduler turns, Machine machine, ILog log)
 {
@@ -96,18 +99,21 @@ internal sealed class NodeDeparture(
         {
             log.Warning(step == LeaveStep.StopAlone
                 ? "This node stops and keeps its shard assignment and its files: no sentinel answers, and no other shard keeps running"
-                : "This node stops before other nodes have taken over its shard's data: akkakv.leave-timeout is over. Start it again, or another one with its files");
+                : "This node stops before other nodes have taken over its shard's data: akkakv.leave-timeout is over. "
+                    + "Start it again, or another one with its files");
             End(LeaveVerdict.Go);
             return;
         }
 
         if (step == LeaveStep.WarnAndAskAll && !_hasWarned)
         {
-            log.Warning("No sentinel answers, so this node's slots cannot move. It waits until akkakv.leave-timeout is over: start the sentinels, or send a second signal to end it now");
+            log.Warning("No sentinel answers, so this node's slots cannot move. It waits until akkakv.leave-timeout is over: "
+                + "start the sentinels, or send a second signal to end it now");
             _hasWarned = true;
         }
 
-        var asked = new LeavePermissionRequest(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort, settings.Replication.MasterName, wait.WaitedMs(Now));
+        var asked = new LeavePermissionRequest(
+            settings.Gateway.ReachableHost, settings.Gateway.ReachablePort, settings.Replication.MasterName, wait.WaitedMs(Now));
         sentinels.TellAll(asked);
         if (step != LeaveStep.AskSentinels)
         {

@@ -12,6 +12,8 @@ internal sealed record OperatorAssignment(ShardAssignmentNotice Assignment);
 /// <param name="Assignment">The assignment.</param>
 internal sealed record VerifiedAssignment(ShardAssignmentNotice Assignment);
 
-/// <summary>Asks whether a stopping node may leave. Answered with a <see cref="LeaveVerdict"/> once it may; never with <see cref="LeaveVerdict.Stay"/>.</summary>
+/// <summary>
+/// Asks whether a stopping node may leave. Answered with a <see cref="LeaveVerdict"/> once it may; never with <see cref="LeaveVerdict.Stay"/>.
+/// </summary>
 /// <param name="SinceMs">When the stop was requested, by <see cref="IClock.MonotonicMs"/>.</param>
 internal sealed record AskToLeave(long SinceMs);

@@ -68,5 +68,8 @@ internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMa
     }
 
     private void Change(ShardAssignmentNotice told) =>
-        changed(new AssignmentChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => node.Address)])) { IsByOperator = _isWanted });
+        changed(new AssignmentChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => node.Address)]))
+        {
+            IsByOperator = _isWanted,
+        });
 }

@@ -5,7 +5,10 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>A replica and the actor that feeds it. Used on the keyspace's turn.</summary>
 internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
 {
-    /// <summary>Sending this many bytes takes about as long as waking the actor's thread. The actor sends larger amounts, so that the socket thread can serve its clients.</summary>
+    /// <summary>
+    /// Sending this many bytes takes about as long as waking the actor's thread. The actor sends larger amounts, so that the socket thread can serve its
+    /// clients.
+    /// </summary>
     private const int SentHereBytesMax = 16 * 1024;
 
     private Action? _send;
@@ -24,7 +27,10 @@ internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
         }
     }
 
-    /// <summary>Sends the new part of the stream to a replica that clients wait for. If it is small, the socket thread sends it itself, once for all requests of its round.</summary>
+    /// <summary>
+    /// Sends the new part of the stream to a replica that clients wait for. If it is small, the socket thread sends it itself, once for all requests of its
+    /// round.
+    /// </summary>
     public void SendSoon(INetwork network, long endOffset)
     {
         if (feed.Cursor is not { } cursor || endOffset - cursor.Offset > SentHereBytesMax)

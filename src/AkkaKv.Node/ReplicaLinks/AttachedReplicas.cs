@@ -12,7 +12,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The replicas attached to this node: their handshakes, the decisions on their PSYNCs, and the actors that feed them. Everything runs on the keyspace's turn.</summary>
+/// <summary>
+/// The replicas attached to this node: their handshakes, the decisions on their PSYNCs, and the actors that feed them. Everything runs on the keyspace's turn.
+/// </summary>
 internal sealed class AttachedReplicas
 {
     private const long ObserverBatchBytes = 256 * 1024;
@@ -37,7 +39,8 @@ internal sealed class AttachedReplicas
     /// <param name="directory">The directory for temporary files.</param>
     /// <param name="streamDatabase">Returns the database that the stream has selected after a snapshot that begins now.</param>
     public AttachedReplicas(
-        ReplicationContext context, ReplicationHistory history, ShardQuorum? quorum, ReplicaSettings settings, FullSyncSettings fullSync, string directory, Func<int> streamDatabase)
+        ReplicationContext context, ReplicationHistory history, ShardQuorum? quorum, ReplicaSettings settings, FullSyncSettings fullSync, string directory,
+        Func<int> streamDatabase)
     {
         (_context, _history, _quorum, _settings, _directory) = (context, history, quorum, settings, directory);
         FullSyncs = new FullSyncs(context, this, history, fullSync, streamDatabase);
@@ -109,7 +112,9 @@ internal sealed class AttachedReplicas
     /// <param name="asked">The replica's replication id; none if it has no history.</param>
     /// <param name="offset">The replica's offset.</param>
     /// <param name="isOldForm">True for SYNC.</param>
-    /// <param name="isTakeover">Whether the replica is the former master and has asked this node to take over. It has all data, and reconnects once this node has a lease.</param>
+    /// <param name="isTakeover">
+    /// Whether the replica is the former master and has asked this node to take over. It has all data, and reconnects once this node has a lease.
+    /// </param>
     public void Begin(ClientSession session, ReplicationId asked, long offset, bool isOldForm, bool isTakeover = false)
     {
         var handshake = Handshake(session);
@@ -143,7 +148,8 @@ internal sealed class AttachedReplicas
             Name = name,
             Dialect = dialect ?? ReplicaDialect.Guess(handshake, AssumesNewestRedis),
         };
-        var actor = _context.Actors.StartReplica(ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicaFeeder(feed, this, _directory, _context, shell));
+        var actor = _context.Actors.StartReplica(
+            ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicaFeeder(feed, this, _directory, _context, shell));
         var replica = new AttachedReplica(feed, actor);
         _replicas.Add(session.Id, replica);
         WasObserved |= handshake.IsObserver;
@@ -188,7 +194,8 @@ internal sealed class AttachedReplicas
 
         if (Refusal(feed.Name, feed.Session.Handshake, feed.Dialect, request.Asked, request.Offset) is { } refusal && !request.IsTakeover)
         {
-            replica.Actor.Post(new ReplicaMessage.Refuse(dialect is null ? $"{refusal}. The master cannot ask this replica for its version on its own port" : refusal));
+            replica.Actor.Post(
+                new ReplicaMessage.Refuse(dialect is null ? $"{refusal}. The master cannot ask this replica for its version on its own port" : refusal));
             return;
         }
 
@@ -247,7 +254,8 @@ internal sealed class AttachedReplicas
         }
         else if (state == ReplicaState.Online)
         {
-            _context.Log.Info("Synchronization with replica {0} succeeded", new HostPort(Address(feed.Session.Handshake, feed.Connection), feed.Session.Handshake.ListeningPort));
+            _context.Log.Info("Synchronization with replica {0} succeeded",
+                new HostPort(Address(feed.Session.Handshake, feed.Connection), feed.Session.Handshake.ListeningPort));
         }
     }
 
@@ -353,7 +361,8 @@ internal sealed class AttachedReplicas
 
         var tls = feed.Connection.IsTls ? Access?.Tls : null;
         ReplicaDialect.Ask(
-            _context.Machine, host, handshake.ListeningPort, tls, dialect => _context.Actors.Keyspace.Post(new ReplicaWork.DialectFound(this, feed, dialect, request)));
+            _context.Machine, host, handshake.ListeningPort, tls,
+            dialect => _context.Actors.Keyspace.Post(new ReplicaWork.DialectFound(this, feed, dialect, request)));
     }
 
     private void Serve(AttachedReplica replica, ReplicationId asked, long offset)
@@ -393,7 +402,8 @@ internal sealed class AttachedReplicas
     {
         if (decision.IsContinue)
         {
-            _context.Log.Info("Partial resynchronization request from {0} accepted. Sending {1} bytes of backlog starting from offset {2}.", replica, _history.Offset - decision.Offset, decision.Offset + 1);
+            _context.Log.Info("Partial resynchronization request from {0} accepted. Sending {1} bytes of backlog starting from offset {2}.", replica,
+                _history.Offset - decision.Offset, decision.Offset + 1);
         }
         else
         {
@@ -410,7 +420,8 @@ internal sealed class AttachedReplicas
     /// <summary>The name of the actor that serves a replica. The zone of a link-local IPv6 address begins with a sign that names may not contain.</summary>
     internal static string ActorName(IPEndPoint replica, long number) => $"replica-{replica.Address}:{replica.Port}-{number}".Replace('%', '-');
 
-    private static string Address(ReplicaHandshake handshake, IReplicaConnection connection) => handshake.IpAddress.Length > 0 ? handshake.IpAddress : SourceAddress(connection);
+    private static string Address(ReplicaHandshake handshake, IReplicaConnection connection) =>
+        handshake.IpAddress.Length > 0 ? handshake.IpAddress : SourceAddress(connection);
 
     private static string SourceAddress(IReplicaConnection connection)
     {

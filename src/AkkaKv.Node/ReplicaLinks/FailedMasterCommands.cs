@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Counts the commands of the master's stream that failed here, or are unknown because the master is a newer server. After one of them the data may differ from the master's until the next full resynchronisation.</summary>
+/// <summary>
+/// Counts the commands of the master's stream that failed here, or are unknown because the master is a newer server. After one of them the data may differ from
+/// the master's until the next full resynchronisation.
+/// </summary>
 internal sealed class FailedMasterCommands(ReplicationContext context)
 {
     /// <summary>The minimum interval between log lines, because a stream can have many such commands.</summary>
@@ -31,7 +34,8 @@ internal sealed class FailedMasterCommands(ReplicationContext context)
 
         var name = Encoding.Latin1.GetString(request[0][..Math.Min(request[0].Length, NameLengthMax)]);
         context.Log.Warning(
-            "The master's command '{0}' {1}; failed commands since the last such line: {2}. The data here may differ from the master's until the next full resynchronisation",
+            "The master's command '{0}' {1}; failed commands since the last such line: {2}. The data here may differ from the master's until the next full "
+                + "resynchronisation",
             name,
             context.Engine.Table.FindForCall(request) is null ? "is not known here" : $"has failed here ({Encoding.Latin1.GetString(reply.LastErrorCode)})",
             _unsaid);

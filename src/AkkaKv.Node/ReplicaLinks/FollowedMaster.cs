@@ -29,7 +29,8 @@ internal sealed class FollowedMaster
 
     /// <summary>Starts the actor of the link, which waits until a master is followed.</summary>
     public FollowedMaster(
-        ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, ShardQuorum quorum, MasterConnectOptions access, TrafficCounters traffic, IReplicationListener listener)
+        ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, ShardQuorum quorum, MasterConnectOptions access,
+        TrafficCounters traffic, IReplicationListener listener)
     {
         (_context, _history, _replicas, _quorum, _listener) = (context, history, replicas, quorum, listener);
         _overwrite = new OverwriteGuard(quorum, history, listener.KeepAside);
@@ -62,7 +63,9 @@ internal sealed class FollowedMaster
     /// <summary>This replica could not execute all of its master's stream, so its data match no offset of the master's history.</summary>
     public bool MayDiffer => IsFollowing && Session.Failed.Any;
 
-    /// <summary>With a quorum, sets the offset that the append-only file has reached (null: no file), and confirms it to the master, whose clients wait for that.</summary>
+    /// <summary>
+    /// With a quorum, sets the offset that the append-only file has reached (null: no file), and confirms it to the master, whose clients wait for that.
+    /// </summary>
     public void SetKept(long? offset)
     {
         if (Offsets.SetKept(offset) && offset is { } reached && IsLinkUp)
@@ -117,7 +120,10 @@ internal sealed class FollowedMaster
         _upstream.Post(new UpstreamMessage.Change(_generation, _settings));
     }
 
-    /// <summary>Like <see cref="Change"/>, for settings that may have made the link fail: a link that is down retries at once. One that is up stays connected, as in Redis.</summary>
+    /// <summary>
+    /// Like <see cref="Change"/>, for settings that may have made the link fail: a link that is down retries at once. One that is up stays connected, as in
+    /// Redis.
+    /// </summary>
     public void ChangeAccess(Func<UpstreamSettings, UpstreamSettings> change)
     {
         Change(change);
@@ -177,7 +183,8 @@ internal sealed class FollowedMaster
     {
         if (generation == _generation)
         {
-            _upstream.Post(new UpstreamMessage.Position(generation, _history.Id, _history.Offset, _quorum.Introduce() is { } member ? member with { HasKeys = _quorum.HasKeys } : null));
+            _upstream.Post(new UpstreamMessage.Position(
+                generation, _history.Id, _history.Offset, _quorum.Introduce() is { } member ? member with { HasKeys = _quorum.HasKeys } : null));
         }
     }
 
@@ -206,12 +213,16 @@ internal sealed class FollowedMaster
         }
     }
 
-    /// <summary>Creates a store for the master's snapshot, configured like the node's own. It keeps the node's hash seed unless the snapshot has one. Called by the link's actor.</summary>
+    /// <summary>
+    /// Creates a store for the master's snapshot, configured like the node's own. It keeps the node's hash seed unless the snapshot has one. Called by the
+    /// link's actor.
+    /// </summary>
     public SnapshotLoad BeginLoad(UpstreamEffect.BeginLoad begin)
     {
         var engine = _context.Engine;
         var use = engine.KeyUseAt(_context.Machine.Clock.UnixMs());
-        return new SnapshotLoad(begin.Id, begin.Offset, engine.Store.DatabaseCount, engine.Store.HashSeed, engine.Store.Grouping, use) { MasterEpoch = begin.MasterEpoch };
+        return new SnapshotLoad(begin.Id, begin.Offset, engine.Store.DatabaseCount, engine.Store.HashSeed, engine.Store.Grouping,
+            use) { MasterEpoch = begin.MasterEpoch };
     }
 
     /// <summary>A loaded snapshot becomes the node's data, and its history the node's.</summary>
@@ -286,7 +297,8 @@ internal sealed class FollowedMaster
     }
 
     /// <summary>Adds this node's hash seed fingerprint and shard name, which the handshake sends to the master.</summary>
-    private UpstreamSettings WithIdentity(UpstreamSettings settings) => settings with { HashSeedMark = HashSeedFingerprint.Of(_context.Engine.Store.HashSeed), ShardName = _context.Engine.Cluster?.ShardName ?? "" };
+    private UpstreamSettings WithIdentity(UpstreamSettings settings) =>
+        settings with { HashSeedMark = HashSeedFingerprint.Of(_context.Engine.Store.HashSeed), ShardName = _context.Engine.Cluster?.ShardName ?? "" };
 
     private void GiveUp(string reason) => _upstream.Post(new UpstreamMessage.GiveUp(_generation, reason));
 

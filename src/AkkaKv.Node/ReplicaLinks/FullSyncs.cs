@@ -9,7 +9,8 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// The full resynchronisations of the attached replicas: hosts <see cref="FullSyncQueue"/> on the keyspace's turn, takes the snapshots and hands
 /// their pieces to the actors of the replicas.
 /// </summary>
-internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings, Func<int> streamDatabase)
+internal sealed class FullSyncs(
+    ReplicationContext context, AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings, Func<int> streamDatabase)
 {
     private readonly FullSyncQueue _queue = new(settings);
     private readonly Queue<FullSyncEffect> _due = new();
@@ -27,11 +28,15 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
 
     private long Now => context.MonotonicMs;
 
-    /// <summary>Queues a replica for a full resynchronisation. It gets a snapshot of its own if it needs the length in advance (it does not understand end marks) or wants only a part of the data.</summary>
+    /// <summary>
+    /// Queues a replica for a full resynchronisation. It gets a snapshot of its own if it needs the length in advance (it does not understand end marks) or
+    /// wants only a part of the data.
+    /// </summary>
     public void Ask(ReplicaFeed feed)
     {
         var handshake = feed.Session.Handshake;
-        _queue.Ask(Now, feed.Number, isAlone: !handshake.UnderstandsEndMark || handshake.ExcludesData, _outbox, format: feed.Dialect == Dialect.Valkey9 ? 1 : 0);
+        _queue.Ask(
+            Now, feed.Number, isAlone: !handshake.UnderstandsEndMark || handshake.ExcludesData, _outbox, format: feed.Dialect == Dialect.Valkey9 ? 1 : 0);
         Perform();
     }
 
@@ -61,7 +66,9 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
         Perform();
     }
 
-    /// <summary>Runs one slice of the cleanup of a snapshot that is no longer needed. The next slice is posted from another thread, so that requests go first.</summary>
+    /// <summary>
+    /// Runs one slice of the cleanup of a snapshot that is no longer needed. The next slice is posted from another thread, so that requests go first.
+    /// </summary>
     public void Clear(SnapshotDump snapshot)
     {
         if (!snapshot.Clear())
@@ -186,7 +193,9 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
         Perform();
     }
 
-    /// <summary>Disconnects a replica that cannot hold a key of the snapshot, before it gets that key. The snapshot goes on without it when its connection has ended.</summary>
+    /// <summary>
+    /// Disconnects a replica that cannot hold a key of the snapshot, before it gets that key. The snapshot goes on without it when its connection has ended.
+    /// </summary>
     private bool DropIfUnable(long number, SnapshotDump snapshot)
     {
         if (replicas.Find(number)?.Feed is not { } feed || snapshot.NewerKeys.FirstOrDefault(key => !feed.Dialect.Holds(key.Feature)) is not { } obstacle)

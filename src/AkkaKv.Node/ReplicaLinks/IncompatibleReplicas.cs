@@ -4,7 +4,11 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Remembers the replicas that were disconnected because they cannot store a key, and decides what they get when they reconnect. They never get a partial resynchronisation, which would contain the same command. They get an error while the key exists, and then at most one snapshot per minute. Used on the keyspace's turn.</summary>
+/// <summary>
+/// Remembers the replicas that were disconnected because they cannot store a key, and decides what they get when they reconnect. They never get a partial
+/// resynchronisation, which would contain the same command. They get an error while the key exists, and then at most one snapshot per minute. Used on the
+/// keyspace's turn.
+/// </summary>
 /// <remarks>Forgetting a replica is safe: it is then disconnected at the same offset again.</remarks>
 internal sealed class IncompatibleReplicas(ReplicationContext context, ReplicationHistory history)
 {
@@ -29,10 +33,13 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         }
 
         incident.SaidAtMs = Now;
-        context.Log.Warning("Replica {0} is disconnected: {1}. It needs a full resynchronisation, and gets one when it can hold every key", feed.Name, obstacle.Reason);
+        context.Log.Warning(
+            "Replica {0} is disconnected: {1}. It needs a full resynchronisation, and gets one when it can hold every key", feed.Name, obstacle.Reason);
     }
 
-    /// <summary>Logs that a Redis replica's dialect could not be probed. A refused replica reconnects every second, so this is logged only as often as its refusal.</summary>
+    /// <summary>
+    /// Logs that a Redis replica's dialect could not be probed. A refused replica reconnects every second, so this is logged only as often as its refusal.
+    /// </summary>
     public void LogAssumedDialect(ReplicaFeed feed)
     {
         if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.SaidAtMs < LineIntervalMs)
@@ -41,7 +48,8 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         }
 
         context.Log.Warning(
-            "Replica {0} cannot be asked on its own port which commands it supports, and is assumed to be Redis {1}. It is refused if a key needs a newer server. "
+            "Replica {0} cannot be asked on its own port which commands it supports, and is assumed to be Redis {1}. "
+                + "It is refused if a key needs a newer server. "
             + "If it is newer, let this node reach its announced port at the address that it connects from, or set repl-assume-newest-redis",
             feed.Name,
             feed.Dialect == Dialect.Redis70 ? "7.0" : "7.4");
@@ -56,9 +64,12 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         }
     }
 
-    /// <summary>Returns <paramref name="byHistory"/>, or a full resynchronisation if the backlog holds a command that the replica does not understand.</summary>
+    /// <summary>
+    /// Returns <paramref name="byHistory"/>, or a full resynchronisation if the backlog holds a command that the replica does not understand.
+    /// </summary>
     public SyncDecision Decide(string replica, Dialect dialect, SyncDecision byHistory) =>
-        byHistory.IsContinue && _incidents.TryGetValue((replica, dialect), out var incident) && incident.History == history.Id && byHistory.Offset <= incident.StreamEnd
+        byHistory.IsContinue && _incidents.TryGetValue((replica, dialect), out var incident) && incident.History == history.Id
+            && byHistory.Offset <= incident.StreamEnd
             ? SyncDecision.Full(FullSyncReason.UnknownCommandInBacklog)
             : byHistory;
 
@@ -66,7 +77,8 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     /// <remarks>After NOMASTERLINK Redis and Valkey log the text and try again later. After ERR they would fall back to SYNC.</remarks>
     public string? Refusal(string replica, Dialect dialect, SyncDecision decision)
     {
-        // An earlier release that has loaded our files has our offset, but not the search indexes. A Redis that resyncs partially may be the master that the indexes came from.
+        // An earlier release that has loaded our files has our offset, but not the search indexes. A Redis that resyncs partially may be the master that the
+        // indexes came from.
         var lacksIndexes = dialect.Core() == Dialect.Current && context.Engine.Indexes.All.Count > 0;
         if ((decision.IsContinue && !lacksIndexes) || dialect == Dialect.Current)
         {
@@ -88,11 +100,15 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         }
 
         return incident is not null && Now < incident.NoSnapshotBeforeMs
-            ? $"NOMASTERLINK This replica was disconnected because of {NameOf(incident.Obstacle)}, and gets at most one snapshot in a minute: {incident.Obstacle.Reason}"
+            ? $"NOMASTERLINK This replica was disconnected because of {NameOf(incident.Obstacle)}, and gets at most one snapshot in a minute: "
+                + $"{incident.Obstacle.Reason}"
             : null;
     }
 
-    /// <summary>Finds a key that the dialect cannot store. Hashes with expiring fields are indexed. Streams are not, so only a snapshot finds them, and only the last one found is rechecked here.</summary>
+    /// <summary>
+    /// Finds a key that the dialect cannot store. Hashes with expiring fields are indexed. Streams are not, so only a snapshot finds them, and only the last
+    /// one found is rechecked here.
+    /// </summary>
     private IncompatibleKey? FindObstacle(Dialect dialect, IncompatibleKey? last)
     {
         if (IncompatibleKey.OfIndexes(context.Engine.Indexes.GetDefinitionRequests()) is { } definition)
@@ -123,7 +139,8 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         return null;
     }
 
-    private static string NameOf(IncompatibleKey obstacle) => $"the {(obstacle.Feature == ValueFeature.SearchIndex ? "index" : "key")} {IncompatibleKey.Quote(obstacle.Key)}";
+    private static string NameOf(IncompatibleKey obstacle) =>
+        $"the {(obstacle.Feature == ValueFeature.SearchIndex ? "index" : "key")} {IncompatibleKey.Quote(obstacle.Key)}";
 
     private static bool Has(Database database, IncompatibleKey key)
     {

@@ -8,7 +8,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>How this node connects to a master and introduces itself there. Used on the keyspace's turn, except <see cref="OutgoingTls"/> and <see cref="Credentials"/>.</summary>
+/// <summary>
+/// How this node connects to a master and introduces itself there. Used on the keyspace's turn, except <see cref="OutgoingTls"/> and <see cref="Credentials"/>.
+/// </summary>
 internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings inForce, TlsContext tls, ClusterIdGuard guard, IRandomSource random)
 {
     private GatewaySettings _gateway = settings.Gateway;
@@ -27,7 +29,9 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
 
     /// <summary>The user and password with which this node logs in to other nodes; empty if none is set.</summary>
     public Credentials Credentials => new(
-        inForce.Get(Setting.MasterUser), settings.IsFromFile(settings.Replication.MasterPassword) ? settings.Replication.MasterPassword.Value : new SecretPair(inForce.Get(Setting.MasterPassword)));
+        inForce.Get(Setting.MasterUser), settings.IsFromFile(settings.Replication.MasterPassword)
+            ? settings.Replication.MasterPassword.Value
+            : new SecretPair(inForce.Get(Setting.MasterPassword)));
 
     /// <summary>Turns TLS on or off for new connections. Returns why it cannot, or null.</summary>
     public string? UseTls(bool isOn)

@@ -12,7 +12,8 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <param name="quorum">Receives the quorum marks in the stream.</param>
 /// <param name="offsets">Receives the master's requests for a confirmation.</param>
 /// <param name="giveUp">Closes the connection to the master, for the given reason.</param>
-internal sealed class MasterSession(ReplicationContext context, ReplicationHistory history, ShardQuorum quorum, ConfirmableOffsets offsets, Action<string> giveUp) : ISessionHost
+internal sealed class MasterSession(
+    ReplicationContext context, ReplicationHistory history, ShardQuorum quorum, ConfirmableOffsets offsets, Action<string> giveUp) : ISessionHost
 {
     private readonly ArrayBufferWriter<byte> _openTransaction = new();
 
@@ -56,7 +57,9 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
         _session.DatabaseIndex = database;
     }
 
-    /// <summary>Ends the session, if there is one. Its database is remembered, because a promotion can be undone, and the stream then continues without a SELECT.</summary>
+    /// <summary>
+    /// Ends the session, if there is one. Its database is remembered, because a promotion can be undone, and the stream then continues without a SELECT.
+    /// </summary>
     public void End()
     {
         _lastDatabase = Database;
@@ -69,7 +72,10 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
         _session = null;
     }
 
-    /// <summary>Executes commands of the stream, and then appends each to this node's own stream. A transaction is appended as a whole, so that the offset never lies inside one. Returns false if the link cannot continue.</summary>
+    /// <summary>
+    /// Executes commands of the stream, and then appends each to this node's own stream. A transaction is appended as a whole, so that the offset never lies
+    /// inside one. Returns false if the link cannot continue.
+    /// </summary>
     public bool Apply(MasterCommandBatch commands, long nowMs)
     {
         if (_session is not { } session)

@@ -5,8 +5,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>
-/// Recognises the commands and options that Redis 8 and Valkey propagate and a dialect lacks, one argument at a time. We never propagate them, but a node that follows such a server passes
-/// its stream on, and cannot rewrite it because the offsets must stay the same.
+/// Recognises the commands and options that Redis 8 and Valkey propagate and a dialect lacks, one argument at a time. We never propagate them, but a node that
+/// follows such a server passes its stream on, and cannot rewrite it because the offsets must stay the same.
 /// </summary>
 internal sealed class NewerSyntaxDetector(Dialect dialect)
 {

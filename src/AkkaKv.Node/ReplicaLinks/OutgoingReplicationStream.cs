@@ -3,8 +3,12 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Maintains a node's replication stream apart from writes: pings, requests for confirmations, a new history after a divergence, and the shutdown. Used on the keyspace's turn.</summary>
-internal sealed class OutgoingReplicationStream(ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, ShardQuorum quorum, StreamMaintenance upkeep)
+/// <summary>
+/// Maintains a node's replication stream apart from writes: pings, requests for confirmations, a new history after a divergence, and the shutdown. Used on the
+/// keyspace's turn.
+/// </summary>
+internal sealed class OutgoingReplicationStream(
+    ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, ShardQuorum quorum, StreamMaintenance upkeep)
 {
     private const long CronPeriodMs = 1000;
 
@@ -34,7 +38,9 @@ internal sealed class OutgoingReplicationStream(ReplicationContext context, Repl
         }
     }
 
-    /// <summary>The node is about to stop: nothing moves the offset from now on. To be called before the data are saved, so that the file and the replicas agree on it.</summary>
+    /// <summary>
+    /// The node is about to stop: nothing moves the offset from now on. To be called before the data are saved, so that the file and the replicas agree on it.
+    /// </summary>
     public void End()
     {
         if (_end is not null)
@@ -64,7 +70,9 @@ internal sealed class OutgoingReplicationStream(ReplicationContext context, Repl
         }
     }
 
-    /// <summary>After a divergence, begins a new history: this node's replicas need a full resynchronisation, and so does the node itself if it has a master.</summary>
+    /// <summary>
+    /// After a divergence, begins a new history: this node's replicas need a full resynchronisation, and so does the node itself if it has a master.
+    /// </summary>
     public void ResetHistoryIfDiverged()
     {
         if (!_hasDiverged)

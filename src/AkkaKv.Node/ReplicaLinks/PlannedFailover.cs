@@ -3,7 +3,8 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>FAILOVER as the keyspace performs it: hosts <see cref="FailoverCoordinator"/> on the keyspace's turn.</summary>
-internal sealed class PlannedFailover(ReplicationContext context, ReplicationHistory history, ReplicaRoster roster, ReplicationRole role, OutgoingReplicationStream stream, IReplicationListener listener)
+internal sealed class PlannedFailover(ReplicationContext context, ReplicationHistory history, ReplicaRoster roster, ReplicationRole role,
+    OutgoingReplicationStream stream, IReplicationListener listener)
 {
     private readonly FailoverCoordinator _core = new();
     private readonly List<FailoverEffect> _outbox = [];
@@ -60,7 +61,10 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
         Perform();
     }
 
-    /// <summary>Whether a REPLCONF GETACK, which moves the offset, may be appended. During a failover only one is allowed, at the start, which saves waiting up to a second for the replicas' periodic confirmations.</summary>
+    /// <summary>
+    /// Whether a REPLCONF GETACK, which moves the offset, may be appended. During a failover only one is allowed, at the start, which saves waiting up to a
+    /// second for the replicas' periodic confirmations.
+    /// </summary>
     public bool MayAskForConfirmation()
     {
         if (!IsUnderWay)

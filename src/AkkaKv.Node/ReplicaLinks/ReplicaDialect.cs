@@ -8,7 +8,12 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Determines which commands and data types a replica understands.</summary>
-/// <remarks>AkkaKv and Valkey state it in their handshakes. Redis does not: 7.0 and 7.4 send the same handshake, and so do 8.0 and 8.8. So a Redis is probed on its own port with commands without arguments, which it rejects as unknown or as incomplete before it asks for a password. Only the host that has connected is probed, never an address that it has announced. A Redis that cannot be probed is assumed to be the oldest version with its handshake, because a refusal shows in both logs and a skipped command in neither.</remarks>
+/// <remarks>
+/// AkkaKv and Valkey state it in their handshakes. Redis does not: 7.0 and 7.4 send the same handshake, and so do 8.0 and 8.8. So a Redis is probed on its own
+/// port with commands without arguments, which it rejects as unknown or as incomplete before it asks for a password. Only the host that has connected is
+/// probed, never an address that it has announced. A Redis that cannot be probed is assumed to be the oldest version with its handshake, because a refusal
+/// shows in both logs and a skipped command in neither.
+/// </remarks>
 internal static class ReplicaDialect
 {
     private const int FirstValkeyWithFieldExpiry = 9;
@@ -20,7 +25,8 @@ internal static class ReplicaDialect
 
     private static readonly string[][] Questions =
     [
-        ["HPERSIST"], ["XNACK"], ["DELIFEQ"], ["WAIT", "0", "1"], [BuiltInModule.VectorSets.NewestCommand], .. LoadedModules.Select(module => new[] { module.NewestCommand }),
+        ["HPERSIST"], ["XNACK"], ["DELIFEQ"], ["WAIT", "0", "1"], [BuiltInModule.VectorSets.NewestCommand],
+        .. LoadedModules.Select(module => new[] { module.NewestCommand }),
     ];
 
     /// <summary>The dialect by the handshake alone; null for a Redis, which has to be asked.</summary>
@@ -39,7 +45,9 @@ internal static class ReplicaDialect
         _ => null,
     };
 
-    /// <summary>The assumed dialect of a Redis that could not be probed. No version implies modules, so none are assumed. Only 8.8, if assumed, has vector sets.</summary>
+    /// <summary>
+    /// The assumed dialect of a Redis that could not be probed. No version implies modules, so none are assumed. Only 8.8, if assumed, has vector sets.
+    /// </summary>
     public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
     {
         if (assumeNewest)
@@ -70,7 +78,8 @@ internal static class ReplicaDialect
     /// <summary>Behind a tunnel another server may answer on that port, even this node. No Redis knows DELIFEQ, and only a master executes WAIT.</summary>
     private static bool MayBeRedisReplica(ReadOnlySpan<byte> foreign, ReadOnlySpan<byte> wait) => Knows(foreign) == false && wait.StartsWith("-"u8);
 
-    private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasVectorSets, bool hasModules) => (knowsFieldExpiry, knowsStreamState) switch
+    private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasVectorSets, bool hasModules) =>
+        (knowsFieldExpiry, knowsStreamState) switch
     {
         (false, _) => hasModules ? Dialect.Redis70WithModules : Dialect.Redis70,
 

@@ -5,7 +5,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The state of one attached replica that the keyspace and the replica's actor share. The actor uses the session, the keyspace releases the cursor, and both use the rest.</summary>
+/// <summary>
+/// The state of one attached replica that the keyspace and the replica's actor share. The actor uses the session, the keyspace releases the cursor, and both
+/// use the rest.
+/// </summary>
 internal sealed class ReplicaFeed(long number, IReplicaConnection connection, ReplicaSession session, string endMark, TrafficCounters traffic)
 {
     private int _isAwake;
@@ -19,7 +22,9 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
 
     public ReplicaSession Session { get; } = session;
 
-    /// <summary>The replica's cursor on the stream, once it has one. The actor receives it in <see cref="ReplicaMessage.Begin"/>. This property belongs to the keyspace.</summary>
+    /// <summary>
+    /// The replica's cursor on the stream, once it has one. The actor receives it in <see cref="ReplicaMessage.Begin"/>. This property belongs to the keyspace.
+    /// </summary>
     public ReplicationCursor? Cursor { get; set; }
 
     /// <summary>The address and port under which the replica is known.</summary>
@@ -54,7 +59,9 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
         }
     }
 
-    /// <summary>Called when the stream has grown. Returns whether the actor must be woken, which is true only once until it calls <see cref="ClearWakeFlag"/>.</summary>
+    /// <summary>
+    /// Called when the stream has grown. Returns whether the actor must be woken, which is true only once until it calls <see cref="ClearWakeFlag"/>.
+    /// </summary>
     public bool TryWake() => Interlocked.Exchange(ref _isAwake, 1) == 0;
 
     /// <summary>Queues everything in <paramref name="output"/> for the network, which is empty afterwards.</summary>
@@ -68,7 +75,10 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
         Connection.Send(output);
     }
 
-    /// <summary>Clears the wake flag before the actor reads the stream. This needs a full fence: after a plain write the actor could read the stream's old end while <see cref="TryWake"/> still sees the flag.</summary>
+    /// <summary>
+    /// Clears the wake flag before the actor reads the stream. This needs a full fence: after a plain write the actor could read the stream's old end while
+    /// <see cref="TryWake"/> still sees the flag.
+    /// </summary>
     public void ClearWakeFlag() => Interlocked.Exchange(ref _isAwake, 0);
 }
 

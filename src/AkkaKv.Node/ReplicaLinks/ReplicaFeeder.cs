@@ -4,7 +4,11 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Sends one attached replica the snapshot, if it needs one, and then the stream from its offset. It runs outside the keyspace. It requests the next piece of the snapshot only when the socket can take more, and queues more of the stream only when the last piece is sent. So a slow or stalled replica delays no other.</summary>
+/// <summary>
+/// Sends one attached replica the snapshot, if it needs one, and then the stream from its offset. It runs outside the keyspace. It requests the next piece of
+/// the snapshot only when the socket can take more, and queues more of the stream only when the last piece is sent. So a slow or stalled replica delays no
+/// other.
+/// </summary>
 internal sealed class ReplicaFeeder
 {
     /// <summary>Bytes handed to the network at a time.</summary>
@@ -65,7 +69,10 @@ internal sealed class ReplicaFeeder
         _keyspace.Post(new ReplicaWork.Stopped(_replicas, _feed));
     }
 
-    /// <summary>Sends the rest of the stream on the calling thread. Returns false if that is more than <paramref name="bytesMax"/>, or needs the actor for another reason.</summary>
+    /// <summary>
+    /// Sends the rest of the stream on the calling thread. Returns false if that is more than <paramref name="bytesMax"/>, or needs the actor for another
+    /// reason.
+    /// </summary>
     public bool TrySendHere(int bytesMax)
     {
         if (!_gate.TryEnter())
@@ -75,7 +82,8 @@ internal sealed class ReplicaFeeder
 
         try
         {
-            if (!_streams || _screen is not null || _cursor is not { IsOverrun: false } cursor || _feed.Connection.UnsentBytes > 0 || cursor.CountUnread() > bytesMax)
+            if (!_streams || _screen is not null || _cursor is not { IsOverrun: false } cursor || _feed.Connection.UnsentBytes > 0
+                || cursor.CountUnread() > bytesMax)
             {
                 return false;
             }
@@ -250,7 +258,8 @@ internal sealed class ReplicaFeeder
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            _actor.Log.Error("No snapshot for replica {0}: it needs the length in advance, and the temporary file for that failed: {1}. Free some space, or repair the disk", _feed.Connection.PeerName, e.Message);
+            _actor.Log.Error("No snapshot for replica {0}: it needs the length in advance, and the temporary file for that failed: {1}. "
+                + "Free some space, or repair the disk", _feed.Connection.PeerName, e.Message);
             _sendsSnapshot = false;
             _feed.Connection.Close();
             return false;
@@ -259,7 +268,8 @@ internal sealed class ReplicaFeeder
 
     private void AskForPiece()
     {
-        // Yield here, where no client waits for this thread. Otherwise the system would preempt it in the middle of a piece, on the keyspace's turn, and every client would wait for milliseconds.
+        // Yield here, where no client waits for this thread. Otherwise the system would preempt it in the middle of a piece, on the keyspace's turn, and every
+        // client would wait for milliseconds.
         _actor.YieldProcessor();
         _awaitsPiece = true;
         _keyspace.Post(new ReplicaWork.NextPiece(_replicas, _feed));

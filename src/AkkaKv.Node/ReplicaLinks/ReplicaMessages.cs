@@ -10,7 +10,9 @@ internal abstract record ReplicaMessage
     {
     }
 
-    /// <summary>The decision on the replica's PSYNC, and its cursor on the stream. Sent at once for a partial resynchronisation, otherwise when the snapshot begins.</summary>
+    /// <summary>
+    /// The decision on the replica's PSYNC, and its cursor on the stream. Sent at once for a partial resynchronisation, otherwise when the snapshot begins.
+    /// </summary>
     internal sealed record Begin(ReplicaInput.Decided Decided, ReplicationCursor Cursor) : ReplicaMessage;
 
     /// <summary>The replica's PSYNC is refused with this error.</summary>

@@ -11,7 +11,8 @@ namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Handles the commands that replicas send their master (PSYNC, SYNC, REPLCONF), and the master's REPLCONF GETACK.</summary>
 internal sealed class ReplicaRequests(
-    ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, FollowedMaster master, ShardQuorum quorum, ClusterIdGuard guard, ReplicationRole role, PlannedFailover failover)
+    ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, FollowedMaster master, ShardQuorum quorum, ClusterIdGuard guard,
+    ReplicationRole role, PlannedFailover failover)
 {
     private bool _hasAcknowledgements;
 
@@ -31,7 +32,8 @@ internal sealed class ReplicaRequests(
             return;
         }
 
-        if ((guard.Refusal("replica", session.Address, replicas.Handshake(session).ClusterId, context.MonotonicMs) ?? TakeOver(session, request)) is { } refusal)
+        if ((guard.Refusal("replica", session.Address, replicas.Handshake(session).ClusterId, context.MonotonicMs)
+            ?? TakeOver(session, request)) is { } refusal)
         {
             session.Reply.Error(refusal);
             return;

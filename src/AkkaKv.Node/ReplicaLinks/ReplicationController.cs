@@ -15,7 +15,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Replication as the engine and the data node see it. It builds the parts, passes each call to the right one, and fixes their order within a turn. Used on the keyspace's turn.</summary>
+/// <summary>
+/// Replication as the engine and the data node see it. It builds the parts, passes each call to the right one, and fixes their order within a turn. Used on the
+/// keyspace's turn.
+/// </summary>
 internal sealed class ReplicationController : IReplicationControl, IReplicationStream, IQuorumHost
 {
     private readonly ReplicationContext _context;
@@ -41,13 +44,16 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <param name="fence">The lease by which this node writes as a master; null: it needs none.</param>
     /// <param name="context">The node.</param>
     /// <param name="listener">Receives replication events.</param>
-    public ReplicationController(NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, WriteFence? fence, ReplicationContext context, IReplicationListener listener)
+    public ReplicationController(NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, WriteFence? fence,
+        ReplicationContext context, IReplicationListener listener)
     {
         (_context, _listener, _fence, _fromMaster) = (context, listener, fence, new TrafficCounters(traffic));
         var output = settings.Gateway.ReplicaOutput;
         var links = new ReplicaSettings(
-            TimeoutMs: (long)settings.Get(Setting.ReplTimeout).TotalMilliseconds, LagHardMax: output.HardBytes, LagSoftMax: output.SoftBytes, LagSoftMs: (long)output.SoftTime.TotalMilliseconds);
-        var fullSync = new FullSyncSettings(DelayMs: (long)settings.Get(Setting.FullSyncDelay).TotalMilliseconds, ReplicasMax: settings.Get(Setting.FullSyncReplicas), KeptMax: output.HardBytes);
+            TimeoutMs: (long)settings.Get(Setting.ReplTimeout).TotalMilliseconds, LagHardMax: output.HardBytes, LagSoftMax: output.SoftBytes,
+            LagSoftMs: (long)output.SoftTime.TotalMilliseconds);
+        var fullSync = new FullSyncSettings(DelayMs: (long)settings.Get(Setting.FullSyncDelay).TotalMilliseconds,
+            ReplicasMax: settings.Get(Setting.FullSyncReplicas), KeptMax: output.HardBytes);
         var upkeep = new StreamMaintenance((long)settings.Get(Setting.ReplPingPeriod).TotalMilliseconds);
         _guard = new ClusterIdGuard(context.Log) { ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "" };
         _history = new ReplicationHistory(new ReplicationBuffer { SizeMax = settings.Get(Setting.ReplBacklogSize) }, context.NewId());
@@ -142,7 +148,8 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public bool IsStreamKept => _history.Buffer.IsActive;
 
     /// <summary>Whether this master has an online replica that could replace it.</summary>
-    public bool HasSuccessor => !IsReplica && !_failover.IsUnderWay && _replicas.Roster.Views(_context.MonotonicMs).Any(replica => replica.State == ReplicaState.Online);
+    public bool HasSuccessor =>
+        !IsReplica && !_failover.IsUnderWay && _replicas.Roster.Views(_context.MonotonicMs).Any(replica => replica.State == ReplicaState.Online);
 
     bool IQuorumHost.HasKeys
     {
@@ -266,7 +273,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>The replication position of the current data, for an RDB file; null if no partial resynchronisation could start from it.</summary>
     public RdbReplicationPosition? GetHistory() => HasPosition ? new RdbReplicationPosition(StreamDatabase, _history.Id.ToString(), _history.Offset) : null;
 
-    /// <summary>The replication position to record in the append-only file; null without a quorum, or if no partial resynchronisation could start from it.</summary>
+    /// <summary>
+    /// The replication position to record in the append-only file; null without a quorum, or if no partial resynchronisation could start from it.
+    /// </summary>
     public AofPosition? GetAofPosition() => Quorum.IsOn && HasPosition ? new AofPosition(_history.Id.ToString(), _history.Offset, StreamDatabase) : null;
 
     /// <inheritdoc cref="ReplicationParameters.AddEffects"/>
@@ -294,13 +303,15 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void Diverged() => _stream.Diverged();
 
     /// <inheritdoc/>
-    public string? BeginFailover(string? host, long port, bool isForced, long? timeoutMs) => _failover.Begin(new FailoverRequest(host, port, isForced, timeoutMs), IsReplica);
+    public string? BeginFailover(string? host, long port, bool isForced, long? timeoutMs) =>
+        _failover.Begin(new FailoverRequest(host, port, isForced, timeoutMs), IsReplica);
 
     /// <inheritdoc/>
     public string? AbortFailover() => _failover.Abort();
 
     /// <inheritdoc/>
-    public string? RefusesOrder(ClientSession by) => SentinelIdentity.ClusterIdOf(by.Name) is { } clusterId ? _guard.Refusal("sentinel", by.Address, clusterId, _context.MonotonicMs) : null;
+    public string? RefusesOrder(ClientSession by) =>
+        SentinelIdentity.ClusterIdOf(by.Name) is { } clusterId ? _guard.Refusal("sentinel", by.Address, clusterId, _context.MonotonicMs) : null;
 
     /// <inheritdoc/>
     public string? ReplicaOf(ClientSession by, string host, int port)
@@ -331,7 +342,8 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     /// <inheritdoc/>
     public ReplicationFacts GetFacts() =>
-        ReplicationReport.Create(_history, _replicas, _master.View(), MayDiffer, IsReplica ? null : _fence, _failover.State, _context.MonotonicMs) with { Quorum = Quorum.Facts, ClusterId = ClusterId };
+        ReplicationReport.Create(_history, _replicas, _master.View(), MayDiffer, IsReplica ? null : _fence, _failover.State,
+            _context.MonotonicMs) with { Quorum = Quorum.Facts, ClusterId = ClusterId };
 
     void IQuorumHost.LeadershipEnded() => _listener.LeadershipEnded();
 

@@ -5,7 +5,8 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Applies CONFIG SET to the parts of replication. Used on the keyspace's turn.</summary>
-internal sealed class ReplicationParameters(ReplicationHistory history, StreamMaintenance upkeep, AttachedReplicas replicas, FollowedMaster master, MasterConnectOptions access, ShardQuorum quorum)
+internal sealed class ReplicationParameters(
+    ReplicationHistory history, StreamMaintenance upkeep, AttachedReplicas replicas, FollowedMaster master, MasterConnectOptions access, ShardQuorum quorum)
 {
     /// <summary>Registers the CONFIG SET handlers of the replication settings.</summary>
     public void AddEffects(SettingEffects effects)

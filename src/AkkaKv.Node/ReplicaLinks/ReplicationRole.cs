@@ -9,7 +9,8 @@ namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Makes the node a master or a replica, and changes its history, links and right to write accordingly. Used on the keyspace's turn.</summary>
 internal sealed class ReplicationRole(
-    ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, MasterConnectOptions access, MasterWriteGuard right, IReplicationListener listener)
+    ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, MasterConnectOptions access,
+    MasterWriteGuard right, IReplicationListener listener)
 {
     private bool _hasChanged;
     private bool _isReleased;
@@ -39,7 +40,10 @@ internal sealed class ReplicationRole(
         master.Release();
     }
 
-    /// <summary>Restores the replication id and offset of the loaded data; without an id they begin a new history. A replica asks its master to resync from there. A master keeps the id until <see cref="ConfirmMaster"/>, because it may still be ordered to follow another node.</summary>
+    /// <summary>
+    /// Restores the replication id and offset of the loaded data; without an id they begin a new history. A replica asks its master to resync from there. A
+    /// master keeps the id until <see cref="ConfirmMaster"/>, because it may still be ordered to follow another node.
+    /// </summary>
     public void Restore(ReplicationId? id, long offset, int streamDatabase)
     {
         history.Restore(id ?? context.NewId(), offset);
@@ -103,11 +107,13 @@ internal sealed class ReplicationRole(
         master.Leave();
         access.ChosenByOperator = null;
         history.Promote(context.NewId());
-        context.Log.Info("MASTER MODE enabled. New replication ID is {0}, the old one {1} is valid up to offset {2}", history.Id, history.SecondId, history.SecondOffset);
+        context.Log.Info(
+            "MASTER MODE enabled. New replication ID is {0}, the old one {1} is valid up to offset {2}", history.Id, history.SecondId, history.SecondOffset);
         if (master.Session.Failed.Any)
         {
             // Other replicas have executed the commands that failed here. After a partial resynchronisation their data would differ from this master's.
-            context.Log.Warning("This node could not execute all commands of its former master. Its data are now authoritative, and its replicas get a full resynchronisation");
+            context.Log.Warning(
+                "This node could not execute all commands of its former master. Its data are now authoritative, and its replicas get a full resynchronisation");
             master.Session.Failed.Forget();
             history.Reset(context.NewId());
         }
@@ -117,7 +123,9 @@ internal sealed class ReplicationRole(
         listener.StatusChanged();
     }
 
-    /// <summary>Makes the engine recheck its blocked clients at the end of the turn. It cannot do so within a command, because those clients execute commands.</summary>
+    /// <summary>
+    /// Makes the engine recheck its blocked clients at the end of the turn. It cannot do so within a command, because those clients execute commands.
+    /// </summary>
     public void NoteChange() => _hasChanged = true;
 
     /// <summary>Whether a change was noted since the last call.</summary>

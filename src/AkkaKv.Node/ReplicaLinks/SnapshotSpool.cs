@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Buffers the whole snapshot for a replica that needs its length in advance. The snapshot may be as large as the data, so it goes to a file. The file is unlinked as soon as it is open, so nothing is left behind however the process ends.</summary>
+/// <summary>
+/// Buffers the whole snapshot for a replica that needs its length in advance. The snapshot may be as large as the data, so it goes to a file. The file is
+/// unlinked as soon as it is open, so nothing is left behind however the process ends.
+/// </summary>
 internal sealed class SnapshotSpool : IDisposable
 {
     private const int PieceLength = 256 * 1024;

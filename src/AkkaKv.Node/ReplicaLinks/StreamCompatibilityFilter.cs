@@ -6,11 +6,12 @@ using AkkaKv.Persistence.Rdb;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>
-/// Reads the stream on its way to a replica of an older dialect, and finds the first command that the replica would not understand. Such a replica skips the command and still confirms
-/// its offset, so it must never get it. Runs on the replica's actor; a replica that understands everything has no screen.
+/// Reads the stream on its way to a replica of an older dialect, and finds the first command that the replica would not understand. Such a replica skips the
+/// command and still confirms its offset, so it must never get it. Runs on the replica's actor; a replica that understands everything has no screen.
 /// </summary>
 /// <remarks>
-/// Nothing is held back. A command is judged before its last byte, and a replica executes neither an incomplete command nor an incomplete transaction, so the link may be cut inside either.
+/// Nothing is held back. A command is judged before its last byte, and a replica executes neither an incomplete command nor an incomplete transaction, so the
+/// link may be cut inside either.
 /// </remarks>
 internal sealed class StreamCompatibilityFilter(Dialect dialect)
 {

@@ -365,8 +365,13 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     private void Connect(string host, int port)
     {
         var attempt = ++_attempt;
-        var request = new ConnectRequest(host, port, access.OutgoingTls) { Source = IPAddress.TryParse(_link?.Settings.SourceAddress, out var address) ? address : null, IsLongLived = true };
-        _connects.Connect(request, result => _machine.Workers.Run(() => actor.Mailbox.Post(new UpstreamMessage.ConnectEnded(attempt, result.Socket, result.Error?.Message ?? ""))));
+        var request = new ConnectRequest(host, port, access.OutgoingTls)
+        {
+            Source = IPAddress.TryParse(_link?.Settings.SourceAddress, out var address) ? address : null,
+            IsLongLived = true,
+        };
+        _connects.Connect(request,
+            result => _machine.Workers.Run(() => actor.Mailbox.Post(new UpstreamMessage.ConnectEnded(attempt, result.Socket, result.Error?.Message ?? ""))));
     }
 
     private void Disconnect()
@@ -402,7 +407,9 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         return true;
     }
 
-    /// <summary>Arms the timer only for an earlier deadline. Each confirmation postpones the deadline, and a timer that fires early costs less than a new one each time.</summary>
+    /// <summary>
+    /// Arms the timer only for an earlier deadline. Each confirmation postpones the deadline, and a timer that fires early costs less than a new one each time.
+    /// </summary>
     private void ArmTimer()
     {
         var deadline = _link!.NextDeadline;

@@ -4,7 +4,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>A message to the actor of the link to the master. A generation is the period in which one master is followed. Both sides ignore messages from an earlier generation.</summary>
+/// <summary>
+/// A message to the actor of the link to the master. A generation is the period in which one master is followed. Both sides ignore messages from an earlier
+/// generation.
+/// </summary>
 internal abstract record UpstreamMessage
 {
     private UpstreamMessage()

@@ -2,7 +2,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Router;
 
-/// <summary>Assigns ids to a router's clients. Clients of several routers share a master, so each router starts at a random number. All ids are small enough for JavaScript to represent exactly.</summary>
+/// <summary>
+/// Assigns ids to a router's clients. Clients of several routers share a master, so each router starts at a random number. All ids are small enough for
+/// JavaScript to represent exactly.
+/// </summary>
 internal sealed class ClientIds(IRandomSource random)
 {
     private const int BlockSize = 1 << 20;

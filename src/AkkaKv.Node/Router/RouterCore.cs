@@ -39,7 +39,8 @@ internal sealed class RouterCore
     /// <param name="self">Its actor, which receives <see cref="StartTicker"/> and <see cref="HostsCompared"/>.</param>
     /// <param name="log">The router's log.</param>
     /// <param name="status">Provides the cluster's status for operators.</param>
-    public RouterCore(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, Machine machine, IMailbox self, ILog log, IStatusSource? status)
+    public RouterCore(
+        RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, Machine machine, IMailbox self, ILog log, IStatusSource? status)
     {
         (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
         _context = new RouterContext(machine, self, settings.TlsLinks ? tls : null, log);
@@ -76,7 +77,10 @@ internal sealed class RouterCore
         return new Listening(_listener.EndPoints[0]);
     }
 
-    /// <summary>Closes the ports, and each client's connection when its requests are answered. Calls back on the actor when no client is left, or after <c>drain-timeout</c>.</summary>
+    /// <summary>
+    /// Closes the ports, and each client's connection when its requests are answered. Calls back on the actor when no client is left, or after
+    /// <c>drain-timeout</c>.
+    /// </summary>
     public void Drain(Action done)
     {
         _listener?.Dispose();
@@ -92,7 +96,8 @@ internal sealed class RouterCore
                 host.Run(host.Lingering.CloseDelivered);
             }
 
-            if (!isDone && (clock.MonotonicMs >= deadlineMs || (Volatile.Read(ref _clientCount) == 0 && _loops.All(host => host.Ask(() => host.Loop.ClientCount) == 0))))
+            if (!isDone && (clock.MonotonicMs >= deadlineMs
+                || (Volatile.Read(ref _clientCount) == 0 && _loops.All(host => host.Ask(() => host.Loop.ClientCount) == 0))))
             {
                 isDone = true;
                 done();
@@ -146,7 +151,8 @@ internal sealed class RouterCore
         // Sentinels may call the same node by its name over Akka.Cluster and by its address over RESP.
         if (_choice.Current is { } known && known != named && known with { Host = named.Host } == named)
         {
-            _context.Machine.Network.AreSameHost(known.Host, named.Host, retryFor: TimeSpan.Zero, areSame => _self.Post(new HostsCompared(known, named, areSame)));
+            _context.Machine.Network.AreSameHost(
+                known.Host, named.Host, retryFor: TimeSpan.Zero, areSame => _self.Post(new HostsCompared(known, named, areSame)));
         }
         else
         {
@@ -172,7 +178,8 @@ internal sealed class RouterCore
         HostPort? address = _choice.Current is { } master ? new HostPort(master.Host, master.Port) : null;
         var (traffic, statistics) = (_context.Traffic, new RouterStatistics());
         OnEachLoop(loop => loop.AddStatisticsTo(statistics));
-        return new(_settings.MasterName, address, _choice.Current?.ConfigEpoch ?? 0, Volatile.Read(ref _clientCount), _settings.MaxClients, traffic.Received, traffic.Sent)
+        return new(_settings.MasterName, address, _choice.Current?.ConfigEpoch ?? 0, Volatile.Read(ref _clientCount), _settings.MaxClients,
+            traffic.Received, traffic.Sent)
         {
             Masters = HasShards ? MastersOf(_shards) : [(_settings.MasterName, address)],
             IsReady = _loops.All(host => host.Ask(() => host.Loop.IsReady)),

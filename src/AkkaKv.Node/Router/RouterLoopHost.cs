@@ -18,10 +18,15 @@ internal sealed record RouterContext(Machine Machine, IMailbox Router, TlsContex
     public ClientIds Ids { get; } = new(Machine.Random);
 }
 
-/// <summary>Hosts one <see cref="RouterLoop"/>. Its sockets prefer one thread, and a lock protects it from timers, TLS and other threads that call in.</summary>
+/// <summary>
+/// Hosts one <see cref="RouterLoop"/>. Its sockets prefer one thread, and a lock protects it from timers, TLS and other threads that call in.
+/// </summary>
 internal sealed class RouterLoopHost : IRouterHost
 {
-    /// <summary>A machine that loses power does not close its connections. If its node comes back as master, only a keepalive probe ends those on which the router is just waiting.</summary>
+    /// <summary>
+    /// A machine that loses power does not close its connections. If its node comes back as master, only a keepalive probe ends those on which the router is
+    /// just waiting.
+    /// </summary>
     private const int KeepaliveSeconds = 10;
 
     private readonly Lock _gate = new();
@@ -105,7 +110,8 @@ internal sealed class RouterLoopHost : IRouterHost
 
     void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside)
     {
-        // Our socket threads can serve only sockets opened by a blocking connect, which is quick for an address that has just answered. TLS needs the host name to check the certificate.
+        // Our socket threads can serve only sockets opened by a blocking connect, which is quick for an address that has just answered. TLS needs the host name
+        // to check the certificate.
         var request = beside is RouterSocket open && _context.LinkTls is null
             ? new ConnectRequest(open.RemoteEndPoint.Address.ToString(), master.Port) { SharesAcceptedThreads = true }
             : new ConnectRequest(master.Host, master.Port, _context.LinkTls);

@@ -5,7 +5,8 @@ using AkkaKv.Routing;
 namespace AkkaKv.Node.Router;
 
 /// <summary>A connection of the router, to a client or to a master. It passes its events to an endpoint of its loop.</summary>
-internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traffic, RouterLoopHost host, RouterEndpoint endpoint) : TcpConnection(socket, traffic), IRouterSocket
+internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traffic, RouterLoopHost host, RouterEndpoint endpoint)
+    : TcpConnection(socket, traffic), IRouterSocket
 {
     private volatile bool _wantsDrained;
 

@@ -5,7 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Router;
 
-/// <summary>One connection to a sentinel's RESP port. It subscribes to <c>+switch-master</c> and asks for the master as any client would, so it works with Redis Sentinel too.</summary>
+/// <summary>
+/// One connection to a sentinel's RESP port. It subscribes to <c>+switch-master</c> and asks for the master as any client would, so it works with Redis
+/// Sentinel too.
+/// </summary>
 /// <param name="socket">The connection.</param>
 /// <param name="masterName">The master to ask for.</param>
 /// <param name="link">Receives each answer as <see cref="MasterChanged"/>, and <see cref="SentinelLost"/> at the end.</param>
@@ -25,7 +28,10 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
         StartReceiving();
     }
 
-    /// <summary>Queries the epoch first and the address second, because between a promotion and the end of its failover SENTINEL MASTER still shows the old master's address with the new epoch. Safe from any thread.</summary>
+    /// <summary>
+    /// Queries the epoch first and the address second, because between a promotion and the end of its failover SENTINEL MASTER still shows the old master's
+    /// address with the new epoch. Safe from any thread.
+    /// </summary>
     public void Ask() => SendRequests(["SENTINEL", "MASTER", masterName], ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName]);
 
     /// <inheritdoc/>
@@ -90,8 +96,8 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     }
 
     /// <summary>
-    /// SENTINEL MASTER shows a new epoch at once, but GET-MASTER-ADDR-BY-NAME names the new master only after the sentinel has saved it. So the two addresses must agree,
-    /// except while that sentinel leads a failover: SENTINEL MASTER then still shows the old master, and only a different address is the new one.
+    /// SENTINEL MASTER shows a new epoch at once, but GET-MASTER-ADDR-BY-NAME names the new master only after the sentinel has saved it. So the two addresses
+    /// must agree, except while that sentinel leads a failover: SENTINEL MASTER then still shows the old master, and only a different address is the new one.
     /// </summary>
     private bool BelongsToEpoch(string host, string port)
     {

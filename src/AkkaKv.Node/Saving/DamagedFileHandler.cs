@@ -3,26 +3,35 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Handles damaged data files at the start of a node. If the other quorum members prove that they have every acknowledged write, the node moves its files aside and starts as if it had a new disk: it does not count, and cannot lead, until it has resynchronised. Otherwise the files stay and the node does not start. Runs outside the keyspace.</summary>
+/// <summary>
+/// Handles damaged data files at the start of a node. If the other quorum members prove that they have every acknowledged write, the node moves its files aside
+/// and starts as if it had a new disk: it does not count, and cannot lead, until it has resynchronised. Otherwise the files stay and the node does not start.
+/// Runs outside the keyspace.
+/// </summary>
 /// <param name="machine">The node's machine.</param>
 /// <param name="files">The node's files.</param>
 /// <param name="quorum">The node's name and the members; null: the shard has no quorum.</param>
 /// <param name="shard">Returns the current facts about the shard, on any thread.</param>
 /// <param name="others">Asks the other members.</param>
 /// <param name="log">The log.</param>
-internal sealed class DamagedFileHandler(Machine machine, DataFiles files, QuorumReport? quorum, Func<OwnShardIdentity> shard, MemberInfoClient others, ILog log)
+internal sealed class DamagedFileHandler(
+    Machine machine, DataFiles files, QuorumReport? quorum, Func<OwnShardIdentity> shard, MemberInfoClient others, ILog log)
 {
-    private const string Repair = "Restore a backup. To keep the commands before the damage in the last increment instead, copy the files and truncate that increment at the named offset.";
+    private const string Repair = "Restore a backup. To keep the commands before the damage in the last increment instead, copy the files and truncate that "
+        + "increment at the named offset.";
 
     /// <summary>Moves the files aside if the shard can do without them.</summary>
     /// <param name="damage">What is wrong with the files.</param>
-    /// <param name="done">Called once, on any thread: with null if the files are out of the way, or else with why the node does not start and what to do.</param>
+    /// <param name="done">
+    /// Called once, on any thread: with null if the files are out of the way, or else with why the node does not start and what to do.
+    /// </param>
     /// <param name="cancellation">Cancelled when the node is stopping.</param>
     public void MoveAside(string damage, Action<string?> done, CancellationToken cancellation)
     {
         if (quorum is null)
         {
-            done($"{damage}. The files are unchanged. If this node is a replica and its master has the data, move its data files away and start it again. Otherwise: {Repair}");
+            done($"{damage}. The files are unchanged. If this node is a replica and its master has the data, move its data files away and start it again. "
+                + $"Otherwise: {Repair}");
             return;
         }
 
@@ -33,7 +42,8 @@ internal sealed class DamagedFileHandler(Machine machine, DataFiles files, Quoru
         {
             if (!isCopyComplete)
             {
-                done($"{damage}. The files are unchanged, because no master serves and no majority of the data nodes answers that it has lost nothing. Start the other data nodes, then this one again. "
+                done($"{damage}. The files are unchanged, because no master serves and no majority of the data nodes answers that it has lost nothing. "
+                    + $"Start the other data nodes, then this one again. "
                     + $"If they have lost their data, too: {Repair} Delete quorum.json in either case.");
                 return;
             }
@@ -48,7 +58,8 @@ internal sealed class DamagedFileHandler(Machine machine, DataFiles files, Quoru
         try
         {
             var kept = files.MoveAside($"of damage: {damage}", machine.Clock.UtcNow);
-            log.Warning("The damaged files are moved to {0}, and this node resynchronises from its shard. Check the disk, and delete that directory when it is no longer needed.", kept);
+            log.Warning("The damaged files are moved to {0}, and this node resynchronises from its shard. "
+                + "Check the disk, and delete that directory when it is no longer needed.", kept);
             return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -4,7 +4,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>The data node, as the classes that save and load its data see it. They are built before the engine, which calls them, so their constructors must not read it.</summary>
+/// <summary>
+/// The data node, as the classes that save and load its data see it. They are built before the engine, which calls them, so their constructors must not read
+/// it.
+/// </summary>
 internal interface ISavingHost
 {
     /// <summary>The engine over the node's data.</summary>

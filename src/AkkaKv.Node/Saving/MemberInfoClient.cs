@@ -26,7 +26,8 @@ internal sealed class MemberInfoClient(Machine machine, Credentials credentials,
         }
 
         // AUTH is not a preamble: a node without a password refuses it, and still answers INFO.
-        var request = RespRequest.Of(new ConnectRequest(address.Host, address.Port, tls), AnswerTimeMax, [.. credentials.ToCommands(), ["INFO", "replication"]]);
+        var request = RespRequest.Of(
+            new ConnectRequest(address.Host, address.Port, tls), AnswerTimeMax, [.. credentials.ToCommands(), ["INFO", "replication"]]);
         RespCall.Start(machine.Network, machine.Workers, request, outcome => answered(outcome.Answer is { IsError: false } info ? info.Text : ""));
     }
 }

@@ -45,7 +45,8 @@ internal sealed class NodePersistence
         (_settings, _nodeDirectory) = (settings, Path.GetFullPath(directory));
         SetFilePath(_nodeDirectory, settings.Get(Setting.DbFileName));
         SavePoints.TryParse(settings.Get(Setting.Save), out _savePoints);
-        (_compress, _checksum, _stopWritesOnError) = (settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), settings.Get(Setting.StopWritesOnSaveError));
+        (_compress, _checksum, _stopWritesOnError) = (settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum),
+            settings.Get(Setting.StopWritesOnSaveError));
         _lastSaveSeconds = _clock.UtcNow.ToUnixTimeSeconds();
     }
 
@@ -53,7 +54,8 @@ internal sealed class NodePersistence
     public RdbFile File => _file;
 
     /// <summary>All data files of the node.</summary>
-    public DataFiles Files => new(_context.Machine.Disk, _nodeDirectory, _file.FilePath, _settings.Get(Setting.AppendDirName), _settings.Get(Setting.AppendFileName));
+    public DataFiles Files =>
+        new(_context.Machine.Disk, _nodeDirectory, _file.FilePath, _settings.Get(Setting.AppendDirName), _settings.Get(Setting.AppendFileName));
 
     /// <summary>Whether a wrong checksum of a file is an error.</summary>
     public bool VerifiesChecksum => _checksum;
@@ -139,10 +141,14 @@ internal sealed class NodePersistence
         return result;
     }
 
-    /// <summary>Keeps the RDB file, the append-only file and quorum.json, as they are on the disk now, in a new directory below <c>kept</c>, and logs where and why. The node's own files remain. Returns what went wrong, or null; after an error the caller must not destroy the data.</summary>
+    /// <summary>
+    /// Keeps the RDB file, the append-only file and quorum.json, as they are on the disk now, in a new directory below <c>kept</c>, and logs where and why. The
+    /// node's own files remain. Returns what went wrong, or null; after an error the caller must not destroy the data.
+    /// </summary>
     /// <param name="reason">Why, as a clause for the log: "the node is about to load the data of ...".</param>
     /// <param name="keepsAppending">
-    /// Whether commands that must not reach the kept set (deletions, for example) will be appended to the present append-only file. Its last increment is then copied, not linked.
+    /// Whether commands that must not reach the kept set (deletions, for example) will be appended to the present append-only file. Its last increment is then
+    /// copied, not linked.
     /// </param>
     public string? KeepFilesAside(string reason, bool keepsAppending = false)
     {
@@ -211,7 +217,9 @@ internal sealed class NodePersistence
         return store;
     }
 
-    /// <summary>Called after all data were flushed. Cancels a running save and, if save points are set, saves now: otherwise either file would bring the data back.</summary>
+    /// <summary>
+    /// Called after all data were flushed. Cancels a running save and, if save points are set, saves now: otherwise either file would bring the data back.
+    /// </summary>
     public void DataSetFlushed()
     {
         Running?.Cancel();

@@ -24,7 +24,8 @@ internal static class ShardCompletenessCheck
         {
             // The address may belong to another shard by now.
             var standing = Array.Find(lines, line => line.StartsWith("quorum_standing:", StringComparison.Ordinal))?.Split(',') ?? [];
-            if (Array.Find(standing, field => field.StartsWith("members=", StringComparison.Ordinal)) is not { } members || !members["members=".Length..].Split(' ').Contains(self))
+            if (Array.Find(standing, field => field.StartsWith("members=", StringComparison.Ordinal)) is not { } members
+                || !members["members=".Length..].Split(' ').Contains(self))
             {
                 continue;
             }
@@ -47,6 +48,7 @@ internal static class ShardCompletenessCheck
     public static bool IsServedBy(OwnShardIdentity shard, string answer)
     {
         var lines = answer.Split("\r\n");
-        return ClusterIds.IsId(shard.ClusterId) && lines.Contains($"cluster_id:{shard.ClusterId}") && lines.Contains($"quorum_shard:{shard.Name}") && lines.Contains("quorum_serving:1");
+        return ClusterIds.IsId(shard.ClusterId) && lines.Contains($"cluster_id:{shard.ClusterId}") && lines.Contains($"quorum_shard:{shard.Name}")
+            && lines.Contains("quorum_serving:1");
     }
 }

@@ -3,14 +3,18 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Asks the other members of a quorum and the present master, in rounds, until their answers prove a complete <see cref="ShardCompletenessCheck"/> or the time is over.</summary>
+/// <summary>
+/// Asks the other members of a quorum and the present master, in rounds, until their answers prove a complete <see cref="ShardCompletenessCheck"/> or the time
+/// is over.
+/// </summary>
 /// <param name="machine">The node's machine.</param>
 /// <param name="own">The node's name and the members.</param>
 /// <param name="shard">Returns the current facts about the shard, on any thread.</param>
 /// <param name="others">Asks one member.</param>
 /// <param name="done">Called once, on any thread, with whether there is such a copy.</param>
 /// <param name="cancellation">Ends the search before its next round.</param>
-internal sealed class ShardCompletenessProbe(Machine machine, QuorumReport own, Func<OwnShardIdentity> shard, MemberInfoClient others, Action<bool> done, CancellationToken cancellation)
+internal sealed class ShardCompletenessProbe(
+    Machine machine, QuorumReport own, Func<OwnShardIdentity> shard, MemberInfoClient others, Action<bool> done, CancellationToken cancellation)
 {
     /// <summary>The other nodes may be starting at the same time.</summary>
     private static readonly TimeSpan WaitTimeMax = TimeSpan.FromSeconds(10);
@@ -53,7 +57,8 @@ internal sealed class ShardCompletenessProbe(Machine machine, QuorumReport own, 
 
     private void Judge(OwnShardIdentity known, string[] answers, int fromMembers)
     {
-        var isComplete = ShardCompletenessCheck.IsComplete(own.Name, own.Members.Count, answers.Take(fromMembers)) || answers.Any(answer => ShardCompletenessCheck.IsServedBy(known, answer));
+        var isComplete = ShardCompletenessCheck.IsComplete(own.Name, own.Members.Count, answers.Take(fromMembers))
+            || answers.Any(answer => ShardCompletenessCheck.IsServedBy(known, answer));
         if (isComplete || machine.Clock.Since(_startedAt) >= WaitTimeMax)
         {
             done(isComplete);

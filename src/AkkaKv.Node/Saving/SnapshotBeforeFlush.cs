@@ -2,12 +2,16 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Keeps the last RDB file from before a FLUSHALL or FLUSHDB under one more name. It is a hard link, so nothing is copied while clients wait.</summary>
+/// <summary>
+/// Keeps the last RDB file from before a FLUSHALL or FLUSHDB under one more name. It is a hard link, so nothing is copied while clients wait.
+/// </summary>
 internal sealed class SnapshotBeforeFlush(Machine machine, ILog log)
 {
     private const string Prefix = "before-flush-";
 
-    /// <summary>During this time, a file of less than half the size does not replace the kept one, so that a second flush does not destroy the copy from the first.</summary>
+    /// <summary>
+    /// During this time, a file of less than half the size does not replace the kept one, so that a second flush does not destroy the copy from the first.
+    /// </summary>
     private const long ProtectedMs = 24 * 60 * 60 * 1000;
 
     private long _keptAtMs = machine.Clock.MonotonicMs;

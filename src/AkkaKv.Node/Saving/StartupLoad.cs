@@ -12,14 +12,19 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Loads a node's files before it serves. The data go into a separate store; the node then adopts them with their replication history, and only then follows its master. A file that cannot be loaded aborts the start, unless <see cref="DamagedFileHandler"/> moves it aside. A shutdown cancels the load. Everything but the loading runs on the keyspace's turn.</summary>
+/// <summary>
+/// Loads a node's files before it serves. The data go into a separate store; the node then adopts them with their replication history, and only then follows
+/// its master. A file that cannot be loaded aborts the start, unless <see cref="DamagedFileHandler"/> moves it aside. A shutdown cancels the load. Everything
+/// but the loading runs on the keyspace's turn.
+/// </summary>
 /// <param name="context">The node.</param>
 /// <param name="persistence">Its RDB file.</param>
 /// <param name="aof">Its append-only file.</param>
 /// <param name="settings">Its settings.</param>
 /// <param name="replication">Gets the history of the data.</param>
 /// <param name="ended">Called on the keyspace's turn when the load has succeeded or failed.</param>
-internal sealed class StartupLoad(SavingContext context, NodePersistence persistence, NodeAof aof, NodeSettings settings, ReplicationController replication, Action ended)
+internal sealed class StartupLoad(
+    SavingContext context, NodePersistence persistence, NodeAof aof, NodeSettings settings, ReplicationController replication, Action ended)
 {
     private readonly IClock _clock = context.Machine.Clock;
     private readonly IDisk _disk = context.Machine.Disk;
@@ -50,7 +55,9 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         }
 
         var store = persistence.NewStore();
-        var rdb = _disk.FileExists(persistence.File.FilePath) ? new RdbFileLoad(context.Machine, persistence.File, store, persistence.KeyUse, persistence.VerifiesChecksum, dropExpired) : null;
+        var rdb = _disk.FileExists(persistence.File.FilePath)
+            ? new RdbFileLoad(context.Machine, persistence.File, store, persistence.KeyUse, persistence.VerifiesChecksum, dropExpired)
+            : null;
         _load = isAofWanted ? LoadOfAof(store, rdb, isLive: false) : rdb!;
         (_rdb, _filesAge) = (rdb, replication.Quorum.IsOn ? AgeOfFiles() : default);
         var start = _clock.Nanoseconds;
@@ -134,7 +141,8 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
 
     /// <summary>Reads two references to values that never change, so any thread may call it.</summary>
     private OwnShardIdentity DescribeShard() =>
-        new(replication.ClusterId, settings.Replication.MasterName, replication.Upstream is { } master ? new HostPort(master.Host, master.Port).ToString() : null);
+        new(replication.ClusterId, settings.Replication.MasterName,
+            replication.Upstream is { } master ? new HostPort(master.Host, master.Port).ToString() : null);
 
     private string? LoadUnlessAbandoned(IDataLoad load)
     {
@@ -201,7 +209,8 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         try
         {
             var appendFiles = _disk.DirectoryExists(aof.Directory.DirectoryPath) ? _disk.ListFiles(aof.Directory.DirectoryPath) : [];
-            var times = appendFiles.Append(persistence.File.FilePath).Select(_disk.GetStatus).OfType<FileStatus>().Select(status => status.LastWriteUtc).ToList();
+            var times = appendFiles.Append(persistence.File.FilePath).Select(_disk.GetStatus).OfType<FileStatus>()
+                .Select(status => status.LastWriteUtc).ToList();
             return times.Count == 0 ? TimeSpan.Zero : _clock.UtcNow.UtcDateTime - times.Max();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -217,7 +226,8 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         .With(Setting.RdbCompression, context.Engine.Settings.Get(Setting.RdbCompression));
 
     private AofLoad LoadOfAof(Store store, RdbFileLoad? rdb, bool isLive) =>
-        new(context.Machine, aof.Directory, store, persistence.KeyUse, PersistenceNow, EngineConfiguration.Of(settings), rdb, _log) { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };
+        new(context.Machine, aof.Directory, store, persistence.KeyUse, PersistenceNow, EngineConfiguration.Of(settings), rdb,
+            _log) { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };
 
     private void End(Exception? failure)
     {

@@ -2,7 +2,9 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Secrets;
 
-/// <summary>One group of files of a <see cref="FileWatcher"/>. Contents are applied only when two consecutive reads agree, so a half-finished change is never applied.</summary>
+/// <summary>
+/// One group of files of a <see cref="FileWatcher"/>. Contents are applied only when two consecutive reads agree, so a half-finished change is never applied.
+/// </summary>
 public sealed class FileWatch : IDisposable
 {
     /// <summary>Rejected contents are retried after this many polls, because the cause may be temporary, such as a certificate that is not valid yet.</summary>
@@ -17,7 +19,8 @@ public sealed class FileWatch : IDisposable
     private volatile string? _problem;
     private volatile bool _isDisposed;
 
-    internal FileWatch(string what, Func<FileContents> read, Func<FileContents, string?> apply, ILog log) => (_what, _read, _apply, _log) = (what, read, apply, log);
+    internal FileWatch(string what, Func<FileContents> read, Func<FileContents, string?> apply, ILog log) =>
+        (_what, _read, _apply, _log) = (what, read, apply, log);
 
     /// <summary>Why the current files could not be applied; null if they were.</summary>
     public string? Problem => _problem;
@@ -65,7 +68,8 @@ public sealed class FileWatch : IDisposable
         }
         else
         {
-            _log.Warning("Cannot reload {0}: {1}. The last good value stays in use; correct the file before this process restarts", _what, problem.TrimEnd('.'));
+            _log.Warning(
+                "Cannot reload {0}: {1}. The last good value stays in use; correct the file before this process restarts", _what, problem.TrimEnd('.'));
         }
     }
 }

@@ -3,7 +3,10 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.Secrets;
 
 /// <summary>Polls the secret and certificate files of one node. Safe from any thread.</summary>
-/// <remarks>It compares contents, because Kubernetes swaps a symbolic link above the files, which neither timestamps nor inotify show reliably. A read may block on a network file system, so the watcher has its own thread, started with the first watch.</remarks>
+/// <remarks>
+/// It compares contents, because Kubernetes swaps a symbolic link above the files, which neither timestamps nor inotify show reliably. A read may block on a
+/// network file system, so the watcher has its own thread, started with the first watch.
+/// </remarks>
 public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
 {
     private const int PeriodMs = 1000;
@@ -17,7 +20,10 @@ public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
     /// <summary>Watches a group of files that belong together.</summary>
     /// <param name="what">Names the group in the log.</param>
     /// <param name="paths">Lists the files, at every poll.</param>
-    /// <param name="apply">Applies the contents on the watcher's thread, and returns an error text or null. It is also called for the initial contents, which may have changed since the caller read them.</param>
+    /// <param name="apply">
+    /// Applies the contents on the watcher's thread, and returns an error text or null. It is also called for the initial contents, which may have changed
+    /// since the caller read them.
+    /// </param>
     /// <param name="log">Receives reload failures.</param>
     public FileWatch Watch(string what, Func<IEnumerable<string>> paths, Func<FileContents, string?> apply, ILog log)
     {

@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Grows and rebalances a sharded cluster: starts watching the masters of shards that are not declared at this sentinel, and moves slots from overloaded shards to underloaded ones.</summary>
+/// <summary>
+/// Grows and rebalances a sharded cluster: starts watching the masters of shards that are not declared at this sentinel, and moves slots from overloaded shards
+/// to underloaded ones.
+/// </summary>
 /// <param name="settings">The sentinel's settings.</param>
 /// <param name="profile">The sentinel's options.</param>
 /// <param name="masters">The watched masters.</param>
@@ -22,12 +25,17 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
     private readonly HashSet<string> _declared = [.. settings.Shards.Select(shard => shard.Name)];
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal);
     private readonly LogThrottle _repeated = new();
-    private readonly RebalanceScheduler _sharing = new((name, now) => assignments?.IsEmptied(name, now) == true, name => masters.Find(name) is not null, (shard, now) => assignments?.CanServe(shard, now) != false);
+    private readonly RebalanceScheduler _sharing = new((name, now) => assignments?.IsEmptied(name, now) == true, name => masters.Find(name) is not null,
+        (shard, now) => assignments?.CanServe(shard, now) != false);
 
     /// <summary>Whether a master name belongs to a shard.</summary>
     public bool HasShard(string masterName) => _joined.Contains(masterName) || _declared.Contains(masterName);
 
-    /// <summary>Handles a node's announcement of its shard. Returns the already watched masters that are only now recognised as shards, after a restart of this sentinel: those that a node names and, if the shards are not declared, those that the sentinels created. The latter may have ended, and would otherwise be watched forever.</summary>
+    /// <summary>
+    /// Handles a node's announcement of its shard. Returns the already watched masters that are only now recognised as shards, after a restart of this
+    /// sentinel: those that a node names and, if the shards are not declared, those that the sentinels created. The latter may have ended, and would otherwise
+    /// be watched forever.
+    /// </summary>
     public IReadOnlyList<MasterSummary> Hear(NodeAnnouncement announcement, ClusterView view)
     {
         var name = announcement.MasterName;
@@ -38,10 +46,12 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
             _joined.Remove(name);
         }
 
-        var isNamed = announcement.ViewDigest is not null && name.Length > 0 && announcement.Roles.Contains(RoleNames.Data) && !(assignments is not null && ShardAssigner.IsOver(name, view));
+        var isNamed = announcement.ViewDigest is not null && name.Length > 0 && announcement.Roles.Contains(RoleNames.Data)
+            && !(assignments is not null && ShardAssigner.IsOver(name, view));
         var candidates = assignments is not null ? masters.Masters : masters.SummaryOf(name) is { } named ? [named] : [];
         List<MasterSummary> joining =
-            [.. candidates.Where(master => !HasShard(master.Name) && ((isNamed && master.Name == name) || (assignments is not null && WasCreatedBySentinels(master, announcement, view))))];
+            [.. candidates.Where(master => !HasShard(master.Name)
+                && ((isNamed && master.Name == name) || (assignments is not null && WasCreatedBySentinels(master, announcement, view))))];
         _joined.UnionWith(joining.Select(master => master.Name));
         if (isNamed && !HasShard(name))
         {
@@ -105,11 +115,15 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         return _sharing.Explain(view, now);
     }
 
-    /// <summary>Whether the sentinels created this shard. One that has never had slots is not in the map, so its name and nodes distinguish it from a master that an operator added.</summary>
+    /// <summary>
+    /// Whether the sentinels created this shard. One that has never had slots is not in the map, so its name and nodes distinguish it from a master that an
+    /// operator added.
+    /// </summary>
     private static bool WasCreatedBySentinels(MasterSummary master, NodeAnnouncement announcement, ClusterView view)
     {
         var node = new HostPort(announcement.Host, announcement.Port);
-        return view.Map?.Shards.Contains(master.Name) == true || (NodePlacement.IsGeneratedName(master.Name) && (master.NodeAddress == node || master.ReplicaAddresses.Contains(node)));
+        return view.Map?.Shards.Contains(master.Name) == true
+            || (NodePlacement.IsGeneratedName(master.Name) && (master.NodeAddress == node || master.ReplicaAddresses.Contains(node)));
     }
 
     private void TakeOptions()
@@ -118,7 +132,10 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         _sharing.Except = profile.Options.BalanceExcept.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }
 
-    /// <summary>After the sentinels have lost their state, a shard that owns slots may have only replicas, which follow a dead master or each other. A node that they follow is then watched as the master, so that a failover can replace it. All sentinels choose the smallest address.</summary>
+    /// <summary>
+    /// After the sentinels have lost their state, a shard that owns slots may have only replicas, which follow a dead master or each other. A node that they
+    /// follow is then watched as the master, so that a failover can replace it. All sentinels choose the smallest address.
+    /// </summary>
     private void HearReplica(DataNodeStatus status, ClusterView view, long now)
     {
         if (!_newcomers.TryGetValue((status.Host, status.Port), out var name) || status.MasterHost.Length == 0)

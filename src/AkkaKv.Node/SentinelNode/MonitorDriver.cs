@@ -5,7 +5,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Steps a <see cref="MasterMonitor"/> and performs its effects in order. When its state must be durable first, later effects wait until the sentinel has written it.</summary>
+/// <summary>
+/// Steps a <see cref="MasterMonitor"/> and performs its effects in order. When its state must be durable first, later effects wait until the sentinel has
+/// written it.
+/// </summary>
 /// <param name="monitor">The monitor.</param>
 /// <param name="links">The monitor's connections.</param>
 /// <param name="sentinel">Writes the state, and carries messages to peers, nodes and clients.</param>
@@ -14,7 +17,10 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="clock">The time.</param>
 internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, ITurnScheduler turns, IClock clock)
 {
-    /// <summary>How long all effects wait for the disk. After that, those that reveal no unsaved state go ahead: a full disk must not make a master look dead or end its lease.</summary>
+    /// <summary>
+    /// How long all effects wait for the disk. After that, those that reveal no unsaved state go ahead: a full disk must not make a master look dead or end its
+    /// lease.
+    /// </summary>
     private const long DiskWaitMaxMs = 100;
 
     private readonly SentinelOutbox _outbox = new();
@@ -186,7 +192,10 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         }
     }
 
-    /// <summary>Each state replaces the previous one, so all queued states share one write. The effects between them then run after a newer state is durable, as if the network had delayed them.</summary>
+    /// <summary>
+    /// Each state replaces the previous one, so all queued states share one write. The effects between them then run after a newer state is durable, as if the
+    /// network had delayed them.
+    /// </summary>
     private Persist TakeNewest(Persist newest)
     {
         for (var count = _todo.Count; count > 0; count--)
@@ -205,7 +214,10 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         return newest;
     }
 
-    /// <summary>Most steps keep or postpone the deadline, so the timer is reset only for an earlier one. An early timer costs one step, which is cheaper than a new timer per step.</summary>
+    /// <summary>
+    /// Most steps keep or postpone the deadline, so the timer is reset only for an earlier one. An early timer costs one step, which is cheaper than a new
+    /// timer per step.
+    /// </summary>
     private void ScheduleDeadline()
     {
         if (monitor.NextDeadline >= _timerAt)

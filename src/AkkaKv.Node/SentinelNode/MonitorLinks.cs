@@ -59,7 +59,8 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
 
         if (result.Socket is not { } socket)
         {
-            return [new LinkLost(link, result.Error is SocketException { SocketErrorCode: SocketError.ConnectionRefused } ? LinkFailure.Refused : LinkFailure.Unreachable)];
+            return [new LinkLost(
+                link, result.Error is SocketException { SocketErrorCode: SocketError.ConnectionRefused } ? LinkFailure.Refused : LinkFailure.Unreachable)];
         }
 
         var opened = new LinkOpened(link) { LocalHost = socket.LocalEndPoint.Address.ToString() };

@@ -5,14 +5,18 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Translates between cluster messages and the monitors: routes node reports to the monitors concerned, and sends the masters' addresses to the nodes.</summary>
+/// <summary>
+/// Translates between cluster messages and the monitors: routes node reports to the monitors concerned, and sends the masters' addresses to the nodes.
+/// </summary>
 /// <param name="masters">The watched masters.</param>
 /// <param name="peers">The other sentinels.</param>
 /// <param name="shards">Null if the cluster has no shards.</param>
 /// <param name="ownNode">This node's actor, which forwards messages to the other nodes.</param>
 internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers peers, SentinelShards? shards, IMailbox ownNode)
 {
-    /// <summary>Handles a node's announcement. The node is sent the current masters in case it missed a failover; a node of a shard gets only its own.</summary>
+    /// <summary>
+    /// Handles a node's announcement. The node is sent the current masters in case it missed a failover; a node of a shard gets only its own.
+    /// </summary>
     public void OnAnnouncement(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
         shards?.Hear(announcement, node, sender);

@@ -4,7 +4,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>A client of the sentinel's RESP port. Its requests are copied and posted to the sentinel actor. Reading resumes only when they are answered, so a client cannot queue work faster than it is done.</summary>
+/// <summary>
+/// A client of the sentinel's RESP port. Its requests are copied and posted to the sentinel actor. Reading resumes only when they are answered, so a client
+/// cannot queue work faster than it is done.
+/// </summary>
 internal sealed class SentinelClientConnection : TcpConnection
 {
     /// <summary>The longest argument that is accepted; no command of a sentinel needs more.</summary>

@@ -7,7 +7,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>The clients of the sentinel's RESP port and their pending requests. Each client is answered in order: while a monitor handles one request, the next ones wait.</summary>
+/// <summary>
+/// The clients of the sentinel's RESP port and their pending requests. Each client is answered in order: while a monitor handles one request, the next ones
+/// wait.
+/// </summary>
 /// <param name="masters">The watched masters.</param>
 /// <param name="directory">The state that SENTINEL commands work on.</param>
 /// <param name="statistics">Provides the process figures for INFO.</param>
@@ -105,7 +108,10 @@ internal sealed class SentinelClients(
         CloseIfComplete(answer.Ticket, ticket);
     }
 
-    /// <summary>Fails the requests of a monitor that has ended. A crashed monitor is replaced, but its requests are not repeated, because one of them may have caused the crash.</summary>
+    /// <summary>
+    /// Fails the requests of a monitor that has ended. A crashed monitor is replaced, but its requests are not repeated, because one of them may have caused
+    /// the crash.
+    /// </summary>
     public void OnMonitorGone(IMailbox monitor)
     {
         var error = masters.Replace(monitor) ? MonitorFailed : "-ERR No such master with that name\r\n"u8;
@@ -166,7 +172,10 @@ internal sealed class SentinelClients(
         client.Connection.ResumeReading();
     }
 
-    /// <summary>After an ACL change, closes the connections whose user was deleted or has lost access to their subscriptions. Returns true if that includes the calling client, which still gets its reply.</summary>
+    /// <summary>
+    /// After an ACL change, closes the connections whose user was deleted or has lost access to their subscriptions. Returns true if that includes the calling
+    /// client, which still gets its reply.
+    /// </summary>
     private bool EndRefused(Client client)
     {
         var refused = _clients.Values.Where(other => !other.Session.MayStay).ToList();

@@ -7,7 +7,10 @@ using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>The sentinel.conf that a sentinel was started with. Like Redis Sentinel, the sentinel writes its state there, because operators and scripts look up the master in that file. The next start uses the sentinel's own state file instead, so a failed write is harmless and nothing waits for it.</summary>
+/// <summary>
+/// The sentinel.conf that a sentinel was started with. Like Redis Sentinel, the sentinel writes its state there, because operators and scripts look up the
+/// master in that file. The next start uses the sentinel's own state file instead, so a failed write is harmless and nothing waits for it.
+/// </summary>
 /// <param name="disk">The disk.</param>
 /// <param name="settings">The node's settings.</param>
 /// <param name="path">The file.</param>
@@ -76,7 +79,8 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
             yield return new RedisConfParameter($"sentinel {option}", of);
         }
 
-        yield return new RedisConfParameter("sentinel current-epoch", [new RedisConfLine(Text(state.Masters.Select(master => master.CurrentEpoch).DefaultIfEmpty().Max()))]);
+        yield return new RedisConfParameter(
+            "sentinel current-epoch", [new RedisConfLine(Text(state.Masters.Select(master => master.CurrentEpoch).DefaultIfEmpty().Max()))]);
     }
 
     /// <summary>Adds a master's lines. Every option is listed even if it has no value, so that obsolete lines are removed from the file.</summary>

@@ -15,7 +15,9 @@ internal static class SentinelConfiguration
             [.. settings.Sentinel.Voters.Where(name => !SentinelIds.Is(name)).Select(name => SentinelIds.Of(settings.Cluster.Name, name))],
             [.. settings.Sentinel.Voters.Where(SentinelIds.Is)]);
 
-    /// <summary>The saved state with the sentinel's current id. The id is derived from its name or, where sentinels discover each other, kept from its first start.</summary>
+    /// <summary>
+    /// The saved state with the sentinel's current id. The id is derived from its name or, where sentinels discover each other, kept from its first start.
+    /// </summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="remembered">The saved state; null at the very first start.</param>
     /// <param name="random">The source of a new id.</param>
@@ -36,7 +38,8 @@ internal static class SentinelConfiguration
         }
 
         var seed = (ulong)machine.Random.Next(int.MaxValue);
-        return new SlotMapConsensus(profile.MyId, voters, state.Slots ?? SlotConsensusState.Empty, [.. settings.Shards.Select(shard => shard.Name)], machine.Clock.SentinelMs(), seed)
+        return new SlotMapConsensus(
+            profile.MyId, voters, state.Slots ?? SlotConsensusState.Empty, [.. settings.Shards.Select(shard => shard.Name)], machine.Clock.SentinelMs(), seed)
         {
             Witnesses = new DataNodeEvidenceSet(),
         };
@@ -92,7 +95,8 @@ internal static class SentinelConfiguration
     private static HostPort Address(HostPort address) => new(address.Host, address.Port);
 
     /// <summary>The options of the whole sentinel: those that SENTINEL CONFIG SET changed, or as declared.</summary>
-    public static SentinelOptions Options(SentinelSettings settings, SentinelState state, bool hasShards, string peerPassword) => (state.Options ?? new SentinelOptions
+    public static SentinelOptions Options(SentinelSettings settings, SentinelState state, bool hasShards, string peerPassword) =>
+        (state.Options ?? new SentinelOptions
     {
         ResolveHostnames = settings.ResolveHostnames,
         AnnounceHostnames = settings.AnnounceHostnames,

@@ -5,7 +5,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>The sentinel-wide state that SENTINEL commands read and change, as opposed to the state of a single master.</summary>
-internal sealed class SentinelDirectory(SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, IScriptRunner scripts, SentinelShards? shards, Machine machine)
+internal sealed class SentinelDirectory(
+    SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, IScriptRunner scripts, SentinelShards? shards, Machine machine)
     : ISentinelDirectory
 {
     /// <inheritdoc/>

@@ -49,7 +49,8 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
     public void Log(FailoverTimeline timeline)
     {
         var to = timeline.To is { } address ? address.ToString() : "nobody";
-        Log(EventLevel.Notice, $"Failover of {timeline.MasterName} in epoch {timeline.Epoch} from {timeline.From} to {to}: {timeline.Outcome}; ms: {timeline.Describe()}");
+        Log(EventLevel.Notice,
+            $"Failover of {timeline.MasterName} in epoch {timeline.Epoch} from {timeline.From} to {to}: {timeline.Outcome}; ms: {timeline.Describe()}");
     }
 
     /// <summary>Logs a line.</summary>

@@ -4,7 +4,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Sentinel ids: 40 hexadecimal digits, as in Redis. An id is derived from the cluster and node names, so every sentinel can compute the ids of all declared voters, and a sentinel that lost its disk remains the same voter. Where sentinels discover each other the id is random, because their names may be equal.</summary>
+/// <summary>
+/// Sentinel ids: 40 hexadecimal digits, as in Redis. An id is derived from the cluster and node names, so every sentinel can compute the ids of all declared
+/// voters, and a sentinel that lost its disk remains the same voter. Where sentinels discover each other the id is random, because their names may be equal.
+/// </summary>
 public static class SentinelIds
 {
     private const int Digits = 40;

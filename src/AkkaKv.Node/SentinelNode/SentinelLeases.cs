@@ -28,6 +28,8 @@ internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters mas
         }
     }
 
-    /// <summary>A new shard will be watched in a moment, and only its monitor can confirm to the master that its quorum has never acknowledged a write.</summary>
+    /// <summary>
+    /// A new shard will be watched in a moment, and only its monitor can confirm to the master that its quorum has never acknowledged a write.
+    /// </summary>
     private bool IsOfNewShard(LeaseMessage message) => hasShards && message is LeaseRequest { Epoch: > 0 };
 }

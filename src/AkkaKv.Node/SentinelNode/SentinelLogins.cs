@@ -14,7 +14,8 @@ internal sealed class SentinelLogins(NodeSettings settings)
     {
         var declared = settings.Sentinel.Masters.FirstOrDefault(master => master.Name == name);
         var master = declared ?? settings.Sentinel.MasterDefaults;
-        return new ConfiguredLogin(master.User.Length > 0 ? master.User : null, master.Password.Value, settings.IsFromFile(master.Password), IsOnlyDefault: declared is null && !settings.HasShards);
+        return new ConfiguredLogin(master.User.Length > 0 ? master.User : null, master.Password.Value, settings.IsFromFile(master.Password),
+            IsOnlyDefault: declared is null && !settings.HasShards);
     }
 
     /// <summary>The login for Redis Sentinel peers. As in Redis, a sentinel uses its own password if no other is given.</summary>
@@ -25,7 +26,9 @@ internal sealed class SentinelLogins(NodeSettings settings)
             return new Credentials(options.SentinelUser, new SecretPair(options.SentinelPassword));
         }
 
-        return settings.IsFromFile(settings.Sentinel.PeerPassword) ? new Credentials(options.SentinelUser, settings.Sentinel.PeerPassword.Value) : new Credentials("", settings.Sentinel.Password.Value);
+        return settings.IsFromFile(settings.Sentinel.PeerPassword)
+            ? new Credentials(options.SentinelUser, settings.Sentinel.PeerPassword.Value)
+            : new Credentials("", settings.Sentinel.Password.Value);
     }
 
     /// <summary>The configured <c>sentinel-pass</c>. Options are written to the state file, so a password from a file is not among them.</summary>

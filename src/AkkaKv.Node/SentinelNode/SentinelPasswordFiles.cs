@@ -6,7 +6,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Applies a sentinel's password files to its port and its outgoing logins. Connections that are already logged in stay open.</summary>
-internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, ITurnScheduler turns, ILog log) : IDisposable
+internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, ITurnScheduler turns, ILog log)
+    : IDisposable
 {
     private readonly List<IDisposable> _subscriptions = [];
 
@@ -26,7 +27,8 @@ internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMast
             port.SetFromFile(user, secret.Value);
         }
 
-        RotatingSecret[] outgoing = [sentinel.Password, sentinel.PeerPassword, sentinel.MasterDefaults.Password, .. sentinel.Masters.Select(master => master.Password)];
+        RotatingSecret[] outgoing = [sentinel.Password, sentinel.PeerPassword, sentinel.MasterDefaults.Password,
+            .. sentinel.Masters.Select(master => master.Password)];
         foreach (var secret in outgoing.Where(settings.IsFromFile).Distinct())
         {
             OnChange(secret, RefreshLogins);

@@ -6,7 +6,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>The sentinel's RESP port. Accepted connections go to the <see cref="SentinelClients"/>.</summary>
-internal sealed class SentinelPort(SentinelSettings settings, SentinelClients clients, IMailbox sentinel, TlsContext tls, TrafficCounters traffic, INetwork network)
+internal sealed class SentinelPort(
+    SentinelSettings settings, SentinelClients clients, IMailbox sentinel, TlsContext tls, TrafficCounters traffic, INetwork network)
 {
     /// <summary>Redis's default tcp-backlog.</summary>
     private const int Backlog = 511;

@@ -7,7 +7,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>A sentinel's work in a sharded cluster: passes incoming messages to the slot agreement, the cluster's growth and the shard assignment, in dependency order.</summary>
+/// <summary>
+/// A sentinel's work in a sharded cluster: passes incoming messages to the slot agreement, the cluster's growth and the shard assignment, in dependency order.
+/// </summary>
 internal sealed class SentinelShards
 {
     private readonly SentinelProfile _profile;
@@ -17,7 +19,8 @@ internal sealed class SentinelShards
     private readonly IClock _clock;
 
     /// <summary>Nodes are assigned to shards only if the settings do not declare the shards.</summary>
-    public SentinelShards(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots, IClusterLinks links, ITurnScheduler turns, IClock clock, ILog log)
+    public SentinelShards(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots, IClusterLinks links,
+        ITurnScheduler turns, IClock clock, ILog log)
     {
         (_profile, Slots, _turns, _clock) = (profile, slots, turns, clock);
         if (settings.AutoShards is { } found)
@@ -94,7 +97,8 @@ internal sealed class SentinelShards
     public RebalanceRequest? Hear(ShardLoadReport told) => _growth.Hear(told.Load, Slots.View, Now);
 
     /// <summary>Answers a node's request to stop. There is no answer if the shards are declared, or this sentinel cannot decide.</summary>
-    public LeavePermissionResponse? Hear(LeavePermissionRequest asked) => _assignments?.Hear(asked, Slots.View, Now) is { } verdict ? new LeavePermissionResponse(verdict) : null;
+    public LeavePermissionResponse? Hear(LeavePermissionRequest asked) =>
+        _assignments?.Hear(asked, Slots.View, Now) is { } verdict ? new LeavePermissionResponse(verdict) : null;
 
     private void ScheduleStep() => _turns.SetDeadline(nameof(SentinelShards), Slots.NextDeadline, Now, () => Step(null));
 }

@@ -5,7 +5,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>A sentinel's management of the slot map: agrees on it with the other sentinels, saves the agreement's state, and sends each shard's slots and nodes to all nodes.</summary>
+/// <summary>
+/// A sentinel's management of the slot map: agrees on it with the other sentinels, saves the agreement's state, and sends each shard's slots and nodes to all
+/// nodes.
+/// </summary>
 /// <param name="agreement">This sentinel's part in the agreement.</param>
 /// <param name="journal">The sentinel's persistent state.</param>
 /// <param name="writer">Writes the journal.</param>
@@ -91,7 +94,9 @@ internal sealed class SentinelSlots(
         agreement.WitnessesChanged(clock.SentinelMs());
     }
 
-    /// <summary>Handles a data node's request to change the map. A change that is no longer possible is ignored: the node will get the newer map, or ask again.</summary>
+    /// <summary>
+    /// Handles a data node's request to change the map. A change that is no longer possible is ignored: the node will get the newer map, or ask again.
+    /// </summary>
     public void Change(SlotChange change)
     {
         if (!agreement.MayPropose || agreement.IsBehindDataNodes || agreement.Chosen is not { } map || change.ApplyTo(map) is not { } next)

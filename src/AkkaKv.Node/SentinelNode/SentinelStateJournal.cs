@@ -4,7 +4,11 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>The in-memory copy of the sentinel's state file. Changes are batched and written on another thread, because lease requests of all shards pass through the sentinel's mailbox and must not wait for an fsync. A change is reported as durable only after the write that contains it has returned. Used on the sentinel's turn.</summary>
+/// <summary>
+/// The in-memory copy of the sentinel's state file. Changes are batched and written on another thread, because lease requests of all shards pass through the
+/// sentinel's mailbox and must not wait for an fsync. A change is reported as durable only after the write that contains it has returned. Used on the
+/// sentinel's turn.
+/// </summary>
 internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfFile? confFile, SentinelState state, IWorkers workers, ILog log)
 {
     private readonly List<Action> _whenDurable = [];
@@ -23,7 +27,9 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
     {
         var file = new SentinelStateFile(machine.Disk, settings.StateDirectory);
         var state = new SentinelLogins(settings).Refresh(SentinelConfiguration.Identify(settings, file.Read(), machine.Random), log);
-        var confFile = settings is { ConfigFile: { Length: > 0 } path, Membership: null } ? new SentinelConfFile(machine.Disk, settings, path, machine.Workers, log) : null;
+        var confFile = settings is { ConfigFile: { Length: > 0 } path, Membership: null }
+            ? new SentinelConfFile(machine.Disk, settings, path, machine.Workers, log)
+            : null;
         confFile?.Keep(state);
         return new SentinelStateJournal(file, confFile, state, machine.Workers, log);
     }
@@ -56,7 +62,10 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         });
     }
 
-    /// <summary>Waits for the running write, if any, and reports its changes as durable. Returns null, or an error text; then the changes stay pending, and no vote leaves this process.</summary>
+    /// <summary>
+    /// Waits for the running write, if any, and reports its changes as durable. Returns null, or an error text; then the changes stay pending, and no vote
+    /// leaves this process.
+    /// </summary>
     public string? EndWrite()
     {
         if (_running is not { } write)

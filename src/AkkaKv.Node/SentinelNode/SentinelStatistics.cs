@@ -6,7 +6,8 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Collects a sentinel's INFO figures.</summary>
-internal sealed class SentinelStatistics(SentinelProfile profile, SentinelDirectory directory, IScriptRunner scripts, SentinelEvents events, TrafficCounters traffic, Machine machine)
+internal sealed class SentinelStatistics(
+    SentinelProfile profile, SentinelDirectory directory, IScriptRunner scripts, SentinelEvents events, TrafficCounters traffic, Machine machine)
 {
     private const int RunIdDigits = 40;
 

@@ -34,6 +34,7 @@ internal sealed class SentinelViewBuilder(NodeSettings settings, SentinelProfile
     {
         var id = name == settings.Name ? profile.MyId : SentinelIds.Is(name) ? name : SentinelIds.Of(settings.Cluster.Name, name);
         var heard = _voters.GetValueOrDefault(id);
-        return new ProcessOutlook(id, name, heard is null || heard.Roles.Contains(RoleNames.Data) ? "" : new HostPort(heard.Host, heard.Port).ToString(), heard?.Zone ?? "");
+        return new ProcessOutlook(
+            id, name, heard is null || heard.Roles.Contains(RoleNames.Data) ? "" : new HostPort(heard.Host, heard.Port).ToString(), heard?.Zone ?? "");
     }
 }

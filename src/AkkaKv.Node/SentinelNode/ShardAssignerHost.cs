@@ -14,14 +14,16 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="slots">The slot map and the shards.</param>
 /// <param name="links">Reaches the nodes.</param>
 /// <param name="log">The sentinel's log.</param>
-internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings wanted, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots, IClusterLinks links, ILog log) : IAssignmentEffects
+internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings wanted, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots,
+    IClusterLinks links, ILog log) : IAssignmentEffects
 {
     private readonly Dictionary<ShardNode, HostPort> _nodes = [];
 
     IEnumerable<string> IAssignmentEffects.RememberedNames => masters.RememberedNames;
 
     private ShardAssigner Assigner => field ??= new ShardAssigner(
-        this, wanted.NodesPerShard, (long)settings.Sentinel.ReplaceAfter.TotalMilliseconds, Math.Max(0, settings.Sentinel.Voters.ToList().IndexOf(settings.Name)));
+        this, wanted.NodesPerShard, (long)settings.Sentinel.ReplaceAfter.TotalMilliseconds,
+        Math.Max(0, settings.Sentinel.Voters.ToList().IndexOf(settings.Name)));
 
     /// <summary>Whether a shard is being drained of its slots because its nodes are stopping.</summary>
     public bool IsEmptied(string shardName, long now) => Assigner.IsEmptied(shardName, now);
@@ -73,14 +75,17 @@ internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings
     }
 
     /// <summary>Answers a stopping node's request to leave; null if this sentinel cannot decide.</summary>
-    public LeaveVerdict? Hear(LeavePermissionRequest asked, ClusterView view, long now) => Assigner.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
+    public LeaveVerdict? Hear(LeavePermissionRequest asked, ClusterView view, long now) =>
+        Assigner.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
 
     /// <summary>Describes the waiting spares and the vacancies in shards for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now) => Assigner.Explain(view, now);
 
-    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Tell(node, ActorNames.Assignment, new ShardAssignmentNotice(shardName, nodes) { ClusterId = profile.ClusterId });
+    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) =>
+        Tell(node, ActorNames.Assignment, new ShardAssignmentNotice(shardName, nodes) { ClusterId = profile.ClusterId });
 
-    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => Tell(master, ActorNames.Node, new QuorumNodesUpdate(shardName, string.Join(' ', members)));
+    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) =>
+        Tell(master, ActorNames.Node, new QuorumNodesUpdate(shardName, string.Join(' ', members)));
 
     void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards)
     {
@@ -90,7 +95,8 @@ internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings
         }
         else if (declared.All(shard => shards.Contains(shard.Name)))
         {
-            slots.Bootstrap(SlotMap.Of(1, [.. declared.Select(shard => (shard.Name, (IReadOnlyList<SlotSpan>)[.. shard.Slots.Select(range => new SlotSpan(range, 1))]))]));
+            slots.Bootstrap(
+                SlotMap.Of(1, [.. declared.Select(shard => (shard.Name, (IReadOnlyList<SlotSpan>)[.. shard.Slots.Select(range => new SlotSpan(range, 1))]))]));
         }
     }
 

@@ -99,7 +99,9 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         }
     }
 
-    /// <summary>Sends a message to the monitors that know a data node. If none does, it goes to all, because the node may be known under another address.</summary>
+    /// <summary>
+    /// Sends a message to the monitors that know a data node. If none does, it goes to all, because the node may be known under another address.
+    /// </summary>
     /// <param name="node">The node.</param>
     /// <param name="master">The master that it follows; null: none.</param>
     /// <param name="news">The message.</param>
@@ -113,7 +115,9 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         }
 
         var isKnown = false;
-        foreach (var name in master is { } followed ? NamesAt(node).Union(NamesAt(followed).Where(name => _entries[name].Summary.NodeAddress == followed)) : NamesAt(node))
+        foreach (var name in master is { } followed
+            ? NamesAt(node).Union(NamesAt(followed).Where(name => _entries[name].Summary.NodeAddress == followed))
+            : NamesAt(node))
         {
             isKnown = true;
             _entries[name].Monitor.Post(news);
@@ -195,7 +199,8 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
 
     /// <summary>The masters whose summaries list a node. This uses an index, because every node reports every second and a scan would be quadratic.</summary>
     private IEnumerable<string> NamesAt(HostPort node) => (_namesByNode ??= _entries
-        .SelectMany(entry => entry.Value.Summary.ReplicaAddresses.Addresses.Union([entry.Value.Summary.NodeAddress]), (entry, address) => (Address: address, Name: entry.Key))
+        .SelectMany(entry => entry.Value.Summary.ReplicaAddresses.Addresses.Union([entry.Value.Summary.NodeAddress]),
+            (entry, address) => (Address: address, Name: entry.Key))
         .ToLookup(pair => pair.Address, pair => pair.Name))[node];
 
     private IMailbox Start(MasterSettings master)
@@ -212,7 +217,8 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
 
         var seed = (ulong)machine.Random.Next(int.MaxValue);
         var monitor = host.Start(
-            master.Name, () => new MasterMonitor(identity, master, timings, profile.Voters, remembered, machine.Clock.SentinelMs(), seed) { Beacons = machine.Beacons });
+            master.Name,
+            () => new MasterMonitor(identity, master, timings, profile.Voters, remembered, machine.Clock.SentinelMs(), seed) { Beacons = machine.Beacons });
         foreach (var peer in peers.Found)
         {
             monitor.Post(peer);

@@ -6,12 +6,12 @@ using System.Numerics;
 namespace AkkaKv.Persistence.Aof;
 
 /// <summary>
-/// The line <c>#SUM3:LENGTH:CRC:CHECK</c> in front of each block of an increment, and of a manifest. Redis skips it like any line that begins with #. LENGTH is decimal and counts the
-/// bytes after the line, CRC is their CRC-32C, and CHECK is the CRC-32C of the line's offset in the file, LENGTH and CRC.
+/// The line <c>#SUM3:LENGTH:CRC:CHECK</c> in front of each block of an increment, and of a manifest. Redis skips it like any line that begins with #. LENGTH is
+/// decimal and counts the bytes after the line, CRC is their CRC-32C, and CHECK is the CRC-32C of the line's offset in the file, LENGTH and CRC.
 /// </summary>
 /// <remarks>
-/// The line comes first so that a reader can tell an interrupted write (a valid line, then too few bytes) from commands that Redis or an older release has appended (no line). CHECK
-/// keeps a damaged LENGTH from looking like an interrupted write, and reveals blocks that have moved.
+/// The line comes first so that a reader can tell an interrupted write (a valid line, then too few bytes) from commands that Redis or an older release has
+/// appended (no line). CHECK keeps a damaged LENGTH from looking like an interrupted write, and reveals blocks that have moved.
 /// </remarks>
 /// <param name="Length">The length of the block, in bytes.</param>
 /// <param name="Crc">The CRC-32C of the block.</param>

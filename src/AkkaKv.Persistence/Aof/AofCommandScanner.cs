@@ -16,7 +16,10 @@ public enum AofItem
     Incomplete,
 }
 
-/// <summary>Finds the commands in a file of commands. It checks each declared length against the limits and allocates nothing for it. The commands that it finds are complete and well-formed, so the request parser reads them without an error.</summary>
+/// <summary>
+/// Finds the commands in a file of commands. It checks each declared length against the limits and allocates nothing for it. The commands that it finds are
+/// complete and well-formed, so the request parser reads them without an error.
+/// </summary>
 public static class AofCommandScanner
 {
     /// <summary>The maximum length of a length line or an annotation, as in Redis.</summary>
@@ -73,7 +76,10 @@ public static class AofCommandScanner
         return Found(AofItem.Command, position, out length);
     }
 
-    /// <summary>Whether an incomplete item at the end of a file looks like an interrupted write. It does not if another command begins after it: then a length in the middle of the file is damaged, and truncating there would lose intact commands.</summary>
+    /// <summary>
+    /// Whether an incomplete item at the end of a file looks like an interrupted write. It does not if another command begins after it: then a length in the
+    /// middle of the file is damaged, and truncating there would lose intact commands.
+    /// </summary>
     /// <param name="rest">The file from the incomplete item on, or a prefix of that.</param>
     public static bool LooksTorn(ReadOnlySpan<byte> rest)
     {

@@ -17,7 +17,8 @@ public enum RewriteKind
 }
 
 /// <summary>
-/// The directory of an append-only file: its manifest, which is replaced as a whole and durably, and its files. Any thread may call it; one change is made at a time.
+/// The directory of an append-only file: its manifest, which is replaced as a whole and durably, and its files. Any thread may call it; one change is made at a
+/// time.
 /// </summary>
 /// <param name="disk">The disk.</param>
 /// <param name="nodeDirectory">The node's directory.</param>
@@ -45,7 +46,10 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     /// <summary>The path of a file in the directory.</summary>
     public string PathOf(string name) => Path.Combine(DirectoryPath, name);
 
-    /// <summary>Reads the manifest, and fsyncs it and its files, which a killed process may have left in the page cache. The single append-only file of a Redis before 7 becomes the base of a new manifest.</summary>
+    /// <summary>
+    /// Reads the manifest, and fsyncs it and its files, which a killed process may have left in the page cache. The single append-only file of a Redis before 7
+    /// becomes the base of a new manifest.
+    /// </summary>
     /// <exception cref="AofFormatException">The manifest breaks a rule, or names a file that is not there.</exception>
     /// <exception cref="IOException">The disk is broken.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
@@ -97,7 +101,10 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>Begins a new increment for the stream that has been writing the last one. On failure the last increment stays the last. On a slow disk a stream may get here after it has ended and another base has begun. This then fails, because its commands must not follow that base.</summary>
+    /// <summary>
+    /// Begins a new increment for the stream that has been writing the last one. On failure the last increment stays the last. On a slow disk a stream may get
+    /// here after it has ended and another base has begun. This then fails, because its commands must not follow that base.
+    /// </summary>
     /// <param name="last">The increment that the stream has written.</param>
     /// <exception cref="IOException">The disk is full, or broken, or the last increment is another one.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
@@ -257,7 +264,11 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         _manifest = next;
     }
 
-    /// <summary>Rolls back a failed change, whose manifest may already be on the disk. The current manifest is restored first, and only then are the files deleted that it does not name. If it cannot be restored, a start would read the failed change's manifest, which is also complete. Its files therefore stay until the next change replaces it.</summary>
+    /// <summary>
+    /// Rolls back a failed change, whose manifest may already be on the disk. The current manifest is restored first, and only then are the files deleted that
+    /// it does not name. If it cannot be restored, a start would read the failed change's manifest, which is also complete. Its files therefore stay until the
+    /// next change replaces it.
+    /// </summary>
     private void RollBack(AofManifest failed)
     {
         try

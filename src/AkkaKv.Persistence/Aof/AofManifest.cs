@@ -3,7 +3,10 @@ using System.Text;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>Lists the files of an append-only file: a base, the increments that follow it, and files to delete. It is immutable: each change creates a new manifest, which takes effect when it has replaced the old one on the disk.</summary>
+/// <summary>
+/// Lists the files of an append-only file: a base, the increments that follow it, and files to delete. It is immutable: each change creates a new manifest,
+/// which takes effect when it has replaced the old one on the disk.
+/// </summary>
 /// <remarks>The format and its rules are Redis 7's: a line per file, <c>file NAME seq NUMBER type b|i|h</c>, lines that begin with # are remarks.</remarks>
 public sealed record AofManifest
 {
@@ -54,7 +57,10 @@ public sealed record AofManifest
     /// <summary>With a new base and no increment. All existing files become history.</summary>
     public AofManifest WithBaseOnly(AofFileNames names) => WithBase(names, []);
 
-    /// <summary>The manifest after a failed change to <paramref name="failed"/> that may have reached the disk. Files that only the failed manifest names become history, and its sequence numbers are not reused.</summary>
+    /// <summary>
+    /// The manifest after a failed change to <paramref name="failed"/> that may have reached the disk. Files that only the failed manifest names become
+    /// history, and its sequence numbers are not reused.
+    /// </summary>
     public AofManifest Abandoning(AofManifest failed) => this with
     {
         History = [.. History, .. failed.Loaded.Except(Loaded).Select(file => file with { Kind = AofFileKind.History })],
@@ -137,7 +143,9 @@ public sealed record AofManifest
         return text.ToString();
     }
 
-    /// <summary>The bytes of the file: a checksum line, then the text. One flipped bit would otherwise turn an increment (i) into history (h), which is deleted.</summary>
+    /// <summary>
+    /// The bytes of the file: a checksum line, then the text. One flipped bit would otherwise turn an increment (i) into history (h), which is deleted.
+    /// </summary>
     public byte[] ToBytes()
     {
         var text = Encoding.UTF8.GetBytes(ToText());

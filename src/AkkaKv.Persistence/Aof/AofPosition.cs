@@ -3,7 +3,10 @@ using System.Text;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>The replication position of the data at a point in the append-only file. It is stored as a line that begins with #, which other servers skip. With a quorum each turn of the keyspace ends with one, so that a killed node knows its offset after the restart.</summary>
+/// <summary>
+/// The replication position of the data at a point in the append-only file. It is stored as a line that begins with #, which other servers skip. With a quorum
+/// each turn of the keyspace ends with one, so that a killed node knows its offset after the restart.
+/// </summary>
 /// <param name="History">The replication id, 40 hexadecimal digits.</param>
 /// <param name="Offset">The replication offset.</param>
 /// <param name="Database">The database that the stream has selected.</param>
@@ -46,7 +49,8 @@ public readonly record struct AofPosition(string History, long Offset, int Datab
     {
         position = default;
         line = line.TrimEnd("\r\n"u8);
-        if (line.StartsWith(Short) && before is { } known && Utf8Parser.TryParse(line[Short.Length..], out long offset, out var used) && used == line.Length - Short.Length)
+        if (line.StartsWith(Short) && before is { } known && Utf8Parser.TryParse(line[Short.Length..], out long offset, out var used)
+            && used == line.Length - Short.Length)
         {
             position = known with { Offset = offset };
             return true;

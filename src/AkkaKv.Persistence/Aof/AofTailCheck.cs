@@ -2,10 +2,14 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>Tells the two kinds of unreadable end of an increment apart: a killed process leaves a short file, and only a loss of power or damage leaves zeros.</summary>
+/// <summary>
+/// Tells the two kinds of unreadable end of an increment apart: a killed process leaves a short file, and only a loss of power or damage leaves zeros.
+/// </summary>
 public static class AofTailCheck
 {
-    /// <summary>Whether the file has zeros where a checksummed block should be. A block that is merely truncated may end in zeros that belong to its values.</summary>
+    /// <summary>
+    /// Whether the file has zeros where a checksummed block should be. A block that is merely truncated may end in zeros that belong to its values.
+    /// </summary>
     /// <param name="file">The increment.</param>
     /// <param name="offset">Where its last whole block ends; less than its size.</param>
     /// <exception cref="IOException">The disk is broken.</exception>

@@ -13,7 +13,9 @@ public enum AofStep
     Wait,
 }
 
-/// <summary>Decides when the append-only file is written and fsynced. It does no I/O: the caller passes the time (monotonic milliseconds) and reports what it has done.</summary>
+/// <summary>
+/// Decides when the append-only file is written and fsynced. It does no I/O: the caller passes the time (monotonic milliseconds) and reports what it has done.
+/// </summary>
 public sealed class AofWriteSchedule
 {
     /// <summary>How long bytes are batched before they are written, unless a caller waits for them or they reach <see cref="GatherBytesMax"/>.</summary>

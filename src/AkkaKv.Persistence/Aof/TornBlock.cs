@@ -3,11 +3,12 @@ using AkkaKv.Platform;
 namespace AkkaKv.Persistence.Aof;
 
 /// <summary>
-/// Recognises a last block of which a loss of power has left later sectors without earlier ones. A disk writes the sectors of an unsynced block in any order, and those that it did not
-/// write read as zeros.
+/// Recognises a last block of which a loss of power has left later sectors without earlier ones. A disk writes the sectors of an unsynced block in any order,
+/// and those that it did not write read as zeros.
 /// </summary>
 /// <remarks>
-/// With <c>appendfsync always</c> a block is fsynced before the next one is written. So a hole in any block but the last may be in acknowledged writes, and counts as damage.
+/// With <c>appendfsync always</c> a block is fsynced before the next one is written. So a hole in any block but the last may be in acknowledged writes, and
+/// counts as damage.
 /// </remarks>
 public static class TornBlock
 {
@@ -99,7 +100,8 @@ public static class TornBlock
         return false;
     }
 
-    private static ReadOnlySpan<byte> RestOfSector(IDiskFile file, long offset, byte[] buffer) => Read(file, offset, buffer.AsSpan((int)(offset % SectorLength)));
+    private static ReadOnlySpan<byte> RestOfSector(IDiskFile file, long offset, byte[] buffer) =>
+        Read(file, offset, buffer.AsSpan((int)(offset % SectorLength)));
 
     private static ReadOnlySpan<byte> Read(IDiskFile file, long offset, Span<byte> buffer) => buffer[..file.Read(buffer, offset)];
 }

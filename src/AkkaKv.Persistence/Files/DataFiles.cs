@@ -6,7 +6,8 @@ using AkkaKv.Platform;
 namespace AkkaKv.Persistence.Files;
 
 /// <summary>
-/// The data files of a node as one set, which can be kept aside before it is overwritten. A kept set has the layout of a node's directory, so a server can be started on a copy of it.
+/// The data files of a node as one set, which can be kept aside before it is overwritten. A kept set has the layout of a node's directory, so a server can be
+/// started on a copy of it.
 /// </summary>
 /// <param name="disk">The disk.</param>
 /// <param name="nodeDirectory">The node's directory.</param>
@@ -26,7 +27,9 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
 
     private string ManifestPath => Path.Combine(_appendDirectory, _names.Manifest);
 
-    /// <summary>Keeps the files in a new directory, by hard links where the file system has them. Returns that directory, or null if the node has no data files.</summary>
+    /// <summary>
+    /// Keeps the files in a new directory, by hard links where the file system has them. Returns that directory, or null if the node has no data files.
+    /// </summary>
     /// <param name="reason">The reason, which is stored with the files.</param>
     /// <param name="now">The time, which names the directory.</param>
     /// <param name="keepsAppending">Whether the last increment will grow by commands that the kept set must not get: it is copied then.</param>

@@ -20,7 +20,8 @@ public static class DurableFiles
     public static void Sync(IDisk disk, string path)
     {
         // Only Windows needs write access for this, and a backup may be read-only.
-        using var file = disk.Open(path, FileMode.Open, OperatingSystem.IsWindows() ? FileAccess.Write : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var file = disk.Open(
+            path, FileMode.Open, OperatingSystem.IsWindows() ? FileAccess.Write : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         file.Sync();
     }
 
@@ -51,7 +52,10 @@ public static class DurableFiles
         SyncIfReadable(disk, path);
     }
 
-    /// <summary>Creates a directory and its missing parents, and fsyncs their directory entries. The entry of an existing directory is fsynced too, because the process that created it may have crashed before doing so.</summary>
+    /// <summary>
+    /// Creates a directory and its missing parents, and fsyncs their directory entries. The entry of an existing directory is fsynced too, because the process
+    /// that created it may have crashed before doing so.
+    /// </summary>
     public static void CreateDirectory(IDisk disk, string path)
     {
         path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
@@ -109,7 +113,9 @@ public static class DurableFiles
     {
         // On Unix, the HResult of an IOException from a system call is errno.
         const int ErrnoMax = 4095;
-        return !OperatingSystem.IsWindows() && error is IOException { HResult: > 0 and <= ErrnoMax } ? Marshal.GetPInvokeErrorMessage(error.HResult) : error.Message;
+        return !OperatingSystem.IsWindows() && error is IOException { HResult: > 0 and <= ErrnoMax }
+            ? Marshal.GetPInvokeErrorMessage(error.HResult)
+            : error.Message;
     }
 
     private static void SyncIfReadable(IDisk disk, string directory)

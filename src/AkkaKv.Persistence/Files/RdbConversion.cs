@@ -43,7 +43,8 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
 
             if (!DropsIndexes && IncompatibleKey.OfIndexes(loader.Indexes.Requests) is { } index)
             {
-                return $"the search index {IncompatibleKey.Quote(index.Key)} would be lost. Add --without-indexes, and create the indexes again at the other server";
+                return $"the search index {IncompatibleKey.Quote(index.Key)} would be lost. Add --without-indexes, and create the indexes again at the "
+                    + $"other server";
             }
 
             if (!DropsIndexes && loader.Indexes.Losses is [var loss, ..])
@@ -66,7 +67,8 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
                 FunctionLibraries = loader.FunctionLibraries,
                 IsAofBase = appendFileName is not null,
             };
-            using var snapshot = store.TryBeginSnapshot(inParts: true) ?? throw new InvalidOperationException("A store that nobody uses has room for a snapshot.");
+            using var snapshot = store.TryBeginSnapshot(inParts: true) ?? throw new InvalidOperationException(
+                "A store that nobody uses has room for a snapshot.");
             var format = new RdbFormat(Compress: true, Checksum: true) { IsForValkey = dialect == Dialect.Valkey9 };
             Write(new SnapshotDump(snapshot, preamble, format, clock, workers), target, appendFileName);
             return null;

@@ -4,7 +4,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Files;
 
-/// <summary>A node's RDB file. A new file is written under a temporary name and replaces the old one when it is complete and fsynced, so there is a complete file at every moment.</summary>
+/// <summary>
+/// A node's RDB file. A new file is written under a temporary name and replaces the old one when it is complete and fsynced, so there is a complete file at
+/// every moment.
+/// </summary>
 /// <param name="disk">The disk.</param>
 /// <param name="directory">The node's directory.</param>
 /// <param name="name"><c>dbfilename</c>.</param>
@@ -52,7 +55,10 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         _unsynced = 0;
     }
 
-    /// <summary>Writes <see cref="RdbWriter.NewestFormatVersion"/> into the header of the complete new file, whose values need it, so that older servers refuse the file before they load anything.</summary>
+    /// <summary>
+    /// Writes <see cref="RdbWriter.NewestFormatVersion"/> into the header of the complete new file, whose values need it, so that older servers refuse the file
+    /// before they load anything.
+    /// </summary>
     /// <exception cref="IOException">The disk is broken.</exception>
     public void RaiseVersion()
     {

@@ -4,7 +4,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Persistence.Files;
 
 /// <summary>
-/// Writes an RDB to its file on a worker, from pieces that the keyspace makes. The queue is bounded: when the disk is slower than the keyspace, the keyspace stops making pieces.
+/// Writes an RDB to its file on a worker, from pieces that the keyspace makes. The queue is bounded: when the disk is slower than the keyspace, the keyspace
+/// stops making pieces.
 /// </summary>
 /// <param name="workers">Starts the worker.</param>
 /// <param name="file">The file.</param>

@@ -7,7 +7,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Files;
 
-/// <summary>Writes selected keys of a snapshot, piece by piece, as commands that recreate them on another server. Like <see cref="SnapshotDump"/> it is used on the keyspace's turn, and requests are executed between two pieces.</summary>
+/// <summary>
+/// Writes selected keys of a snapshot, piece by piece, as commands that recreate them on another server. Like <see cref="SnapshotDump"/> it is used on the
+/// keyspace's turn, and requests are executed between two pieces.
+/// </summary>
 /// <param name="snapshot">All keys, at one moment.</param>
 /// <param name="isWanted">Selects the keys to write.</param>
 /// <param name="nowMs">The time in Unix milliseconds. Keys that had expired by then are left out.</param>

@@ -66,7 +66,8 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     {
         var start = clock.Nanoseconds;
         var nothing = 0;
-        while (!snapshot.Continue(StepsPerClockCheck, ref nothing, static (ref int _, int _, Entry _) => { }, static (ref int _, int _, in SnapshotPart _) => { }))
+        while (!snapshot.Continue(
+            StepsPerClockCheck, ref nothing, static (ref int _, int _, Entry _) => { }, static (ref int _, int _, in SnapshotPart _) => { }))
         {
             if (clock.Since(start) >= SliceTime)
             {

@@ -27,7 +27,10 @@ public static class Crc64
         return AppendByTable(crc, data);
     }
 
-    /// <summary>The checksum of <paramref name="length"/> bytes after their first bytes were replaced by the same number of others. The checksum is linear, so the rest need not be read again.</summary>
+    /// <summary>
+    /// The checksum of <paramref name="length"/> bytes after their first bytes were replaced by the same number of others. The checksum is linear, so the rest
+    /// need not be read again.
+    /// </summary>
     public static ulong ReplaceBeginning(ulong crc, long length, ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
     {
         var difference = Append(0, before) ^ Append(0, after);

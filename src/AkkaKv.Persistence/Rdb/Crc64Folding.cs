@@ -5,10 +5,14 @@ using System.Runtime.Intrinsics.X86;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Computes <see cref="Crc64"/> 64 bytes at a time with carry-less multiplication. A block that is D bits earlier in the message has the weight x^D, which may be replaced by its remainder. So each block is multiplied by that remainder and added to the block D bits later, until one block is left that has the checksum of the whole.</summary>
+/// <summary>
+/// Computes <see cref="Crc64"/> 64 bytes at a time with carry-less multiplication. A block that is D bits earlier in the message has the weight x^D, which may
+/// be replaced by its remainder. So each block is multiplied by that remainder and added to the block D bits later, until one block is left that has the
+/// checksum of the whole.
+/// </summary>
 /// <remarks>
-/// Gopal et al., "Fast CRC Computation for Generic Polynomials Using PCLMULQDQ Instruction" (Intel, 2009). Bits are reflected: the lowest bit of a byte is the highest power. A
-/// product of two reflected numbers is off by one power, hence D - 1 below.
+/// Gopal et al., "Fast CRC Computation for Generic Polynomials Using PCLMULQDQ Instruction" (Intel, 2009). Bits are reflected: the lowest bit of a byte is the
+/// highest power. A product of two reflected numbers is off by one power, hence D - 1 below.
 /// </remarks>
 internal static class Crc64Folding
 {
@@ -25,7 +29,9 @@ internal static class Crc64Folding
 
     public static bool IsSupported => Pclmulqdq.IsSupported;
 
-    /// <summary>Continues <paramref name="crc"/> over whole rounds of <paramref name="data"/>, of which there must be at least <see cref="LengthMin"/> bytes.</summary>
+    /// <summary>
+    /// Continues <paramref name="crc"/> over whole rounds of <paramref name="data"/>, of which there must be at least <see cref="LengthMin"/> bytes.
+    /// </summary>
     /// <returns>The number of bytes consumed.</returns>
     public static int Append(ref ulong crc, ReadOnlySpan<byte> data)
     {

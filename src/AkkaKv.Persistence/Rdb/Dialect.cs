@@ -87,8 +87,10 @@ public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
     {
         _ when Form is not null => $"another server has written {Quote(Key)} by {Form}, which the replica is not known to understand",
         ValueFeature.FieldExpiry => $"the hash {Quote(Key)} has fields that expire, which needs Redis 7.4 or Valkey 9",
-        ValueFeature.ValkeyLibrary => $"the library {Quote(Key)} uses the global server, which needs Valkey 9 or this version of AkkaKv; write redis instead of server",
-        ValueFeature.ModuleType => $"the key {Quote(Key)} has a type of the modules ReJSON or bf, which needs a Redis with both of them or this version of AkkaKv",
+        ValueFeature.ValkeyLibrary =>
+            $"the library {Quote(Key)} uses the global server, which needs Valkey 9 or this version of AkkaKv; write redis instead of server",
+        ValueFeature.ModuleType =>
+            $"the key {Quote(Key)} has a type of the modules ReJSON or bf, which needs a Redis with both of them or this version of AkkaKv",
         ValueFeature.VectorSet => $"the key {Quote(Key)} is a vector set, which needs Redis 8 or this version of AkkaKv",
         ValueFeature.SearchIndex => $"the search index {Quote(Key)} needs this version of AkkaKv, because any other server would lose its definition",
         _ => $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv",
@@ -101,7 +103,8 @@ public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
         .FirstOrDefault();
 
     /// <summary>The first index that these requests define, or null.</summary>
-    public static IncompatibleKey? OfIndexes(IReadOnlyList<byte[][]> definitions) => definitions is [[_, var name, ..], ..] ? new IncompatibleKey(name, ValueFeature.SearchIndex) : null;
+    public static IncompatibleKey? OfIndexes(IReadOnlyList<byte[][]> definitions) =>
+        definitions is [[_, var name, ..], ..] ? new IncompatibleKey(name, ValueFeature.SearchIndex) : null;
 
     /// <summary>A key in quotes, with every byte escaped that could break a log line or an error reply.</summary>
     public static string Quote(ReadOnlySpan<byte> key)
@@ -134,7 +137,8 @@ public static class Dialects
     {
         ValueFeature.SearchIndex => dialect == Dialect.Current,
         _ when dialect == Dialect.CurrentWithoutSearch => true,
-        ValueFeature.ModuleType => dialect is Dialect.Current or Dialect.Redis88WithModules or Dialect.Redis80WithModules or Dialect.Redis74WithModules or Dialect.Redis70WithModules,
+        ValueFeature.ModuleType =>
+            dialect is Dialect.Current or Dialect.Redis88WithModules or Dialect.Redis80WithModules or Dialect.Redis74WithModules or Dialect.Redis70WithModules,
         ValueFeature.VectorSet => dialect is Dialect.Current or Dialect.Redis88 or Dialect.Redis88WithModules or Dialect.Redis80 or Dialect.Redis80WithModules,
         _ => CoreHolds(dialect.Core(), feature),
     };
@@ -149,7 +153,9 @@ public static class Dialects
         _ => dialect,
     };
 
-    /// <summary>The feature of a value that has this type in an RDB or a payload. The type alone does not tell a vector set from the values of other modules.</summary>
+    /// <summary>
+    /// The feature of a value that has this type in an RDB or a payload. The type alone does not tell a vector set from the values of other modules.
+    /// </summary>
     public static ValueFeature FeatureOf(byte rdbType) => rdbType switch
     {
         >= RdbValueType.HashMetadataOld and <= RdbValueType.HashListpackExpiry => ValueFeature.FieldExpiry,
@@ -160,7 +166,8 @@ public static class Dialects
 
     /// <summary>The feature of a payload, by its first <see cref="PayloadHeadLength"/> bytes.</summary>
     public static ValueFeature FeatureOfPayload(ReadOnlySpan<byte> head) =>
-        head is [RdbValueType.Module, _, .. { Length: sizeof(ulong) } id] && ValueTypes.FindModule(ModuleId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id)))?.Type == DataType.VectorSet
+        head is [RdbValueType.Module, _, .. { Length: sizeof(ulong) } id]
+            && ValueTypes.FindModule(ModuleId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id)))?.Type == DataType.VectorSet
             ? ValueFeature.VectorSet
             : FeatureOf(head[0]);
 

@@ -54,10 +54,12 @@ public static class DumpPayload
     }
 
     /// <summary>Whether Redis 7.0 refuses an intact payload by its version.</summary>
-    public static bool IsNewerThanRedis70(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterSize..]) > RdbWriter.FormatVersion;
+    public static bool IsNewerThanRedis70(ReadOnlySpan<byte> payload) =>
+        BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterSize..]) > RdbWriter.FormatVersion;
 
     /// <summary>The format version of a payload with this value type.</summary>
-    internal static byte VersionOf(byte type) => (byte)(Dialects.FeatureOf(type) == ValueFeature.StreamState ? RdbWriter.NewestFormatVersion : RdbWriter.FormatVersion);
+    internal static byte VersionOf(byte type) =>
+        (byte)(Dialects.FeatureOf(type) == ValueFeature.StreamState ? RdbWriter.NewestFormatVersion : RdbWriter.FormatVersion);
 
     /// <summary>Writes the footer: version and checksum.</summary>
     /// <param name="output">The output that has written the type and the value.</param>
@@ -96,8 +98,8 @@ public static class DumpPayload
     }
 
     /// <summary>
-    /// Adds a key, which must not be there, with the value of a payload that is intact. False if the value is damaged, empty, or of a kind that cannot be loaded: then
-    /// nothing was added.
+    /// Adds a key, which must not be there, with the value of a payload that is intact. False if the value is damaged, empty, or of a kind that cannot be
+    /// loaded: then nothing was added.
     /// </summary>
     public static bool TryLoad(ReadOnlySpan<byte> payload, Database database, ReadOnlySpan<byte> key)
     {
@@ -123,7 +125,8 @@ public static class DumpPayload
         return false;
     }
 
-    private static ValueWriter WriterOf(RdbOutput output, EncodingLimits? limits) => new(output, limits?.ListPlainLength ?? EncodingLimits.ListPlainLengthDefault);
+    private static ValueWriter WriterOf(RdbOutput output, EncodingLimits? limits) =>
+        new(output, limits?.ListPlainLength ?? EncodingLimits.ListPlainLengthDefault);
 
     private static bool TryRest(RdbValueReader reader, ref RdbCursor cursor)
     {

@@ -1,6 +1,9 @@
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Converts between the access clocks of a store's keys and the LRU or LFU data in an RDB. The meaning of the clocks depends on <c>maxmemory-policy</c>: under an LRU policy RDBs have idle times, under an LFU policy counters, under others neither.</summary>
+/// <summary>
+/// Converts between the access clocks of a store's keys and the LRU or LFU data in an RDB. The meaning of the clocks depends on <c>maxmemory-policy</c>: under
+/// an LRU policy RDBs have idle times, under an LFU policy counters, under others neither.
+/// </summary>
 public interface IAccessClockConverter
 {
     /// <summary>The metadata to save with a key.</summary>

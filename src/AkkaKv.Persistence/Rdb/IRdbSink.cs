@@ -17,7 +17,10 @@ public interface IRdbSink : IRdbValueSink
     /// <summary>The keys that follow belong to this database. Files may begin without it; then they belong to database 0.</summary>
     void OnSelectDatabase(int index);
 
-    /// <summary>The number of keys, and of keys with an expiry, that the file declares for the database. This is an untrusted hint: a sink must not allocate memory in proportion to it.</summary>
+    /// <summary>
+    /// The number of keys, and of keys with an expiry, that the file declares for the database. This is an untrusted hint: a sink must not allocate memory in
+    /// proportion to it.
+    /// </summary>
     void OnResize(long keyCount, long expiringCount);
 
     /// <summary>A prefetch hint: this key follows soon, unless the file is damaged.</summary>
@@ -45,7 +48,9 @@ public readonly record struct RdbKeyMetadata(long ExpireAtMs, long IdleSeconds, 
     public static RdbKeyMetadata Plain => new(None, None, None);
 }
 
-/// <summary>Thrown by a sink that cannot accept a record, for example because the server has fewer databases, and by the decoders for a damaged record.</summary>
+/// <summary>
+/// Thrown by a sink that cannot accept a record, for example because the server has fewer databases, and by the decoders for a damaged record.
+/// </summary>
 public class RdbRefusedException(string problem) : Exception(problem)
 {
     /// <inheritdoc cref="RdbFormatException.IsUnsupported"/>

@@ -1,7 +1,13 @@
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Receives keys with their values. A string arrives in one call. Any other value arrives as a begin call, any number of element calls and an end call, so that even a large value needs no buffer. Spans are valid during the call only.</summary>
-/// <remarks>Counts come from the file and are only hints: memory reserved for them must be bounded. The sink must check that elements are distinct. Listpacks and intsets that are passed whole are fully validated: they are well-formed, have complete pairs, numeric scores and ascending integers.</remarks>
+/// <summary>
+/// Receives keys with their values. A string arrives in one call. Any other value arrives as a begin call, any number of element calls and an end call, so that
+/// even a large value needs no buffer. Spans are valid during the call only.
+/// </summary>
+/// <remarks>
+/// Counts come from the file and are only hints: memory reserved for them must be bounded. The sink must check that elements are distinct. Listpacks and
+/// intsets that are passed whole are fully validated: they are well-formed, have complete pairs, numeric scores and ascending integers.
+/// </remarks>
 public interface IRdbValueSink
 {
     /// <summary>A key with a string value.</summary>
@@ -42,7 +48,9 @@ public interface IRdbValueSink
     /// <summary>The whole hash as a listpack: field, value, field, value, …</summary>
     void OnFields(ReadOnlySpan<byte> listpack);
 
-    /// <summary>The whole hash as a listpack: field, value, expiry in Unix milliseconds or 0, field, … The sink must check that it is ordered by expiry.</summary>
+    /// <summary>
+    /// The whole hash as a listpack: field, value, expiry in Unix milliseconds or 0, field, … The sink must check that it is ordered by expiry.
+    /// </summary>
     void OnExpiringFields(ReadOnlySpan<byte> listpack);
 
     /// <summary>A key with a sorted set; <see cref="OnScored"/> or <see cref="OnScoredMembers"/> follow.</summary>

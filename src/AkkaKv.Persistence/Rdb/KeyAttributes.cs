@@ -6,11 +6,15 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>The attributes of copied keys that clients can observe but no Redis command can set on an existing key: the access clock, the encoding, and when a stream's consumers were last seen.</summary>
+/// <summary>
+/// The attributes of copied keys that clients can observe but no Redis command can set on an existing key: the access clock, the encoding, and when a stream's
+/// consumers were last seen.
+/// </summary>
 /// <remarks>
-/// A batch travels as the argument of a PING behind the commands that make its keys, so a target that does not know the format only echoes it. It is not propagated: replicas have access
-/// clocks and encodings of their own. The format is <see cref="Signature"/>, then records of a kind byte and the key. A key's record goes on with flags, string form and access clock (1, 1 and
-/// 4 bytes), a consumer's with group, name and time (8 bytes). Names have a length of 4 bytes before them; numbers are little-endian.
+/// A batch travels as the argument of a PING behind the commands that make its keys, so a target that does not know the format only echoes it. It is not
+/// propagated: replicas have access clocks and encodings of their own. The format is <see cref="Signature"/>, then records of a kind byte and the key. A key's
+/// record goes on with flags, string form and access clock (1, 1 and 4 bytes), a consumer's with group, name and time (8 bytes). Names have a length of 4 bytes
+/// before them; numbers are little-endian.
 /// </remarks>
 public sealed class KeyAttributes
 {
@@ -49,7 +53,8 @@ public sealed class KeyAttributes
             {
                 ApplyToKey(database, key, tail, adoptClock);
             }
-            else if (kind == ConsumerRecord && TryTakeName(ref rest, out var group) && TryTakeName(ref rest, out var consumer) && TryTake(ref rest, sizeof(long), out var time))
+            else if (kind == ConsumerRecord && TryTakeName(ref rest, out var group) && TryTakeName(ref rest, out var consumer)
+                && TryTake(ref rest, sizeof(long), out var time))
             {
                 ApplyToConsumer(database, key, group, consumer, BinaryPrimitives.ReadInt64LittleEndian(time));
             }

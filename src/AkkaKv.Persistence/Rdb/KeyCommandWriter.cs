@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Writes keys as commands that create them on another server, where they do not exist yet. A large collection, which would block that server, is split into several commands and is complete after the last one.</summary>
+/// <summary>
+/// Writes keys as commands that create them on another server, where they do not exist yet. A large collection, which would block that server, is split into
+/// several commands and is complete after the last one.
+/// </summary>
 /// <param name="output">Where the commands go.</param>
 public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
 {
@@ -77,7 +80,10 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
     /// <summary>Writes a key with its value and expiry. The key may already exist on the target with another value.</summary>
     public void Write(Entry entry) => ValueTypes.Of(entry.Type).Rewrite(entry, this);
 
-    /// <summary>Writes a key, but batches short strings into one MSET, which halves the target's time. No other command may touch the key before <see cref="FlushStrings"/>.</summary>
+    /// <summary>
+    /// Writes a key, but batches short strings into one MSET, which halves the target's time. No other command may touch the key before
+    /// <see cref="FlushStrings"/>.
+    /// </summary>
     public void Gather(Entry entry)
     {
         if (entry.Type != DataType.String || entry.ExpireAtMs != Database.NoExpiry || entry.Block.Value.Length > GatheredBytesMax)

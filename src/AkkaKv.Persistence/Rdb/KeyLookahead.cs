@@ -2,7 +2,9 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Announces the keys of the next records to a sink, so that it can prefetch their memory. Inserting keys into a large table is mostly waiting for memory.</summary>
+/// <summary>
+/// Announces the keys of the next records to a sink, so that it can prefetch their memory. Inserting keys into a large table is mostly waiting for memory.
+/// </summary>
 /// <remarks>Values are skipped unread. Unknown and damaged records are left to the reader, so correctness does not depend on this class.</remarks>
 internal sealed class KeyLookahead(IRdbSink sink)
 {
@@ -84,6 +86,7 @@ internal sealed class KeyLookahead(IRdbSink sink)
             return cursor.TryBytes(1L << (int)length, out _);
         }
 
-        return length == RdbStringEncoding.Lzf && cursor.TryNumber(out length) && cursor.TryNumber(out _) && length <= int.MaxValue && cursor.TryBytes((long)length, out _);
+        return length == RdbStringEncoding.Lzf && cursor.TryNumber(out length) && cursor.TryNumber(out _) && length <= int.MaxValue
+            && cursor.TryBytes((long)length, out _);
     }
 }

@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Checks an untrusted listpack of pairs for duplicate fields or members, and for encodings that the store never writes. It uses a hash table instead of comparing all pairs.</summary>
+/// <summary>
+/// Checks an untrusted listpack of pairs for duplicate fields or members, and for encodings that the store never writes. It uses a hash table instead of
+/// comparing all pairs.
+/// </summary>
 internal sealed class ListpackDuplicateCheck
 {
     private int[] _buckets = new int[64];

@@ -11,7 +11,10 @@ public static class Lzf
     private const int LongLength = 7;
     private const int ShortestCopy = 2;
 
-    /// <summary>The maximum expansion per compressed byte: a copy of 264 bytes takes three. A larger declared length is invalid, and is refused before memory is allocated for it.</summary>
+    /// <summary>
+    /// The maximum expansion per compressed byte: a copy of 264 bytes takes three. A larger declared length is invalid, and is refused before memory is
+    /// allocated for it.
+    /// </summary>
     public const int MaxExpansion = 88;
 
     /// <summary>
@@ -62,7 +65,8 @@ public static class Lzf
                 return false;
             }
 
-            // The ranges may overlap: a distance shorter than the length repeats what has just been written. Each step has twice as much to repeat as the one before.
+            // The ranges may overlap: a distance shorter than the length repeats what has just been written. Each step has twice as much to repeat as the one
+            // before.
             for (var end = written + length; written < end;)
             {
                 var count = Math.Min(end - written, written - from);

@@ -5,7 +5,10 @@ using AkkaKv.Persistence.Rdb.Packed;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Reads values that are one packed buffer. Each buffer is fully validated before it is used. Listpacks and intsets go to the sink whole, since the store has the same formats. Ziplists and zipmaps, which the store does not use, go element by element.</summary>
+/// <summary>
+/// Reads values that are one packed buffer. Each buffer is fully validated before it is used. Listpacks and intsets go to the sink whole, since the store has
+/// the same formats. Ziplists and zipmaps, which the store does not use, go element by element.
+/// </summary>
 internal sealed class PackedValueReader(IRdbValueSink sink)
 {
     // Redis keeps the expiry of a field in 48 bits.
@@ -178,7 +181,9 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
         ? score
         : throw new RdbRefusedException("a sorted set with a score that is not a number");
 
-    /// <summary>Whether a score is -0, which Redis wrote as text before 7.0. A compact sorted set preserves that text, but would turn the number into 0.</summary>
+    /// <summary>
+    /// Whether a score is -0, which Redis wrote as text before 7.0. A compact sorted set preserves that text, but would turn the number into 0.
+    /// </summary>
     private bool HasNegativeZero(ReadOnlySpan<byte> ziplist, int count)
     {
         var has = false;

@@ -4,7 +4,10 @@ using System.Buffers.Text;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Writes the primitives of the RDB format. Bytes are buffered first, so that the checksum runs over many at once and the output is called rarely. <see cref="Flush"/> writes the buffer to the output.</summary>
+/// <summary>
+/// Writes the primitives of the RDB format. Bytes are buffered first, so that the checksum runs over many at once and the output is called rarely.
+/// <see cref="Flush"/> writes the buffer to the output.
+/// </summary>
 /// <param name="output">Where the bytes go.</param>
 /// <param name="checksum">Whether the checksum is computed.</param>
 /// <param name="compress">Whether long strings are compressed where that makes them shorter.</param>

@@ -179,7 +179,8 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         catch (RdbUnknownTypeException unknown)
         {
             // In a file of an older version an unknown type can only be damage.
-            throw new RdbFormatException($"{unknown.Message}; the file has {_writer}'s format version {_version}", Position) { IsUnsupported = _version >= RdbWriter.NewestFormatVersion };
+            throw new RdbFormatException($"{unknown.Message}; the file has {_writer}'s format version {_version}",
+                Position) { IsUnsupported = _version >= RdbWriter.NewestFormatVersion };
         }
         catch (RdbRefusedException refusal)
         {
@@ -264,7 +265,8 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 sink.OnModuleSkipped("key metadata");
                 return true;
             case RdbOpcode.KeyMetadata:
-                throw new RdbRefusedException("slots were being moved to the server that wrote the file, so their keys are incomplete: save it again after the move");
+                throw new RdbRefusedException(
+                    "slots were being moved to the server that wrote the file, so their keys are incomplete: save it again after the move");
             default:
                 return TryKeyFact(kind, ref cursor) ?? TryKey(kind, ref cursor);
         }

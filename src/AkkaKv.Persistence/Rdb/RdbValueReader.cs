@@ -5,10 +5,12 @@ using AkkaKv.Persistence.Rdb.Packed;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>
-/// Reads one value after another, of any type that Redis 3.2 to 8.8 and Valkey to 9.1 write for what is known here, and hands it to the sink. A value of many elements is read a unit
-/// at a time, so that only an incomplete unit has to be kept: the beginning (key, type and count), then elements, or nodes.
+/// Reads one value after another, of any type that Redis 3.2 to 8.8 and Valkey to 9.1 write for what is known here, and hands it to the sink. A value of many
+/// elements is read a unit at a time, so that only an incomplete unit has to be kept: the beginning (key, type and count), then elements, or nodes.
 /// </summary>
-/// <remarks>A method that returns false has not called the sink, and must be called again with more bytes. Damaged input throws <see cref="RdbRefusedException"/>.</remarks>
+/// <remarks>
+/// A method that returns false has not called the sink, and must be called again with more bytes. Damaged input throws <see cref="RdbRefusedException"/>.
+/// </remarks>
 internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
 {
     private const byte NotANumber = 253;
@@ -45,7 +47,9 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         if (IsValkey && type > RdbValueType.StreamListpacks3)
         {
-            type = type == RdbValueType.HashMetadataOld ? RdbValueType.ValkeyHash : throw new RdbUnknownTypeException($"the key {IncompatibleKey.Quote(key)} of value type {type} cannot be loaded");
+            type = type == RdbValueType.HashMetadataOld
+                ? RdbValueType.ValkeyHash
+                : throw new RdbUnknownTypeException($"the key {IncompatibleKey.Quote(key)} of value type {type} cannot be loaded");
         }
 
         _type = type;
@@ -71,9 +75,11 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
             case RdbValueType.HashListpackExpiry:
                 return cursor.TryInt64(out _) && TryPacked(key, facts, ref cursor);
             case RdbValueType.HashZipmap or RdbValueType.ListZiplist or RdbValueType.SetIntset or RdbValueType.SortedSetZiplist
-                or RdbValueType.HashZiplist or RdbValueType.HashListpack or RdbValueType.HashListpackExpiryOld or RdbValueType.SortedSetListpack or RdbValueType.SetListpack:
+                or RdbValueType.HashZiplist or RdbValueType.HashListpack or RdbValueType.HashListpackExpiryOld or RdbValueType.SortedSetListpack
+                or RdbValueType.SetListpack:
                 return TryPacked(key, facts, ref cursor);
-            case RdbValueType.StreamListpacks or RdbValueType.StreamListpacks2 or RdbValueType.StreamListpacks3 or RdbValueType.StreamListpacks4 or RdbValueType.StreamListpacks5:
+            case RdbValueType.StreamListpacks or RdbValueType.StreamListpacks2 or RdbValueType.StreamListpacks3 or RdbValueType.StreamListpacks4
+                or RdbValueType.StreamListpacks5:
                 IsInside = _stream.TryBegin(type, key, facts, ref cursor);
                 return IsInside;
             case RdbValueType.Module:
@@ -101,7 +107,8 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
             return true;
         }
 
-        if (_type is RdbValueType.StreamListpacks or RdbValueType.StreamListpacks2 or RdbValueType.StreamListpacks3 or RdbValueType.StreamListpacks4 or RdbValueType.StreamListpacks5)
+        if (_type is RdbValueType.StreamListpacks or RdbValueType.StreamListpacks2 or RdbValueType.StreamListpacks3 or RdbValueType.StreamListpacks4
+            or RdbValueType.StreamListpacks5)
         {
             if (!_stream.TryContinue(ref cursor))
             {
@@ -150,7 +157,10 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
 
         if (version > type.Version)
         {
-            throw new RdbRefusedException($"{Describe(key, name)} in version {version}; the latest that can be loaded is {type.Version}") { IsUnsupported = true };
+            throw new RdbRefusedException($"{Describe(key, name)} in version {version}; the latest that can be loaded is {type.Version}")
+            {
+                IsUnsupported = true,
+            };
         }
 
         _module = new ModuleValueReader(modules, type, key.ToArray(), facts, version, _first);
@@ -158,7 +168,8 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         return true;
     }
 
-    private static string Describe(ReadOnlySpan<byte> key, string module) => $"the key {IncompatibleKey.Quote(key)} has a value of the module type \"{module}\"";
+    private static string Describe(ReadOnlySpan<byte> key, string module) =>
+        $"the key {IncompatibleKey.Quote(key)} has a value of the module type \"{module}\"";
 
     private bool TryBeginCounted(scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {

@@ -4,7 +4,9 @@ using AkkaKv.Keyspace.Snapshots;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Writes a snapshot of all databases as an RDB, one slice at a time. Between slices, commands can be executed and the output so far can be sent.</summary>
+/// <summary>
+/// Writes a snapshot of all databases as an RDB, one slice at a time. Between slices, commands can be executed and the output so far can be sent.
+/// </summary>
 public sealed class StoreDump
 {
     // The limit on snapshot steps per slice. Empty buckets cost time too, so a slice without any output must also end.
@@ -153,6 +155,7 @@ public sealed class StoreDump
         }
 
         KeyCount++;
-        _writer.Key(type, key.Key, _use?.FactsOf(key.AccessClock, key.ExpireAtMs) ?? new RdbKeyMetadata(key.ExpireAtMs, RdbKeyMetadata.None, RdbKeyMetadata.None));
+        _writer.Key(
+            type, key.Key, _use?.FactsOf(key.AccessClock, key.ExpireAtMs) ?? new RdbKeyMetadata(key.ExpireAtMs, RdbKeyMetadata.None, RdbKeyMetadata.None));
     }
 }

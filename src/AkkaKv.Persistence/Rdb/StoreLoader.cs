@@ -7,7 +7,10 @@ namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>Puts the records of an RDB into a store.</summary>
 /// <param name="store">An empty store.</param>
-/// <param name="dropExpiredAtMs">Unix time in milliseconds. Keys that expired before it are left out, unless the RDB has a replication history: replicas that resync partially have those keys too, and must receive their deletion. Null keeps them, as a replica does, which leaves expiry to its master.</param>
+/// <param name="dropExpiredAtMs">
+/// Unix time in milliseconds. Keys that expired before it are left out, unless the RDB has a replication history: replicas that resync partially have those
+/// keys too, and must receive their deletion. Null keeps them, as a replica does, which leaves expiry to its master.
+/// </param>
 /// <param name="use">Converts the RDB's LRU or LFU data into access clocks; if null, they are ignored.</param>
 public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IAccessClockConverter? use = null) : ValueLoader(store[0]), IRdbSink
 {

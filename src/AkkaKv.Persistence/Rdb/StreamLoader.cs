@@ -3,7 +3,9 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Builds a stream from its RDB records. A group's pending entries come before their owners, so they are buffered until the group's consumers are read.</summary>
+/// <summary>
+/// Builds a stream from its RDB records. A group's pending entries come before their owners, so they are buffered until the group's consumers are read.
+/// </summary>
 internal sealed class StreamLoader
 {
     private readonly Dictionary<StreamId, (long DeliveredAtMs, long Deliveries)> _pending = [];

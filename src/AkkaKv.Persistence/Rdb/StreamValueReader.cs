@@ -5,8 +5,8 @@ using AkkaKv.Persistence.Rdb.Packed;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>
-/// Reads a stream, a unit at a time: nodes, the state, then groups with their pending entries and consumers, then producers. See <see cref="RdbValueReader"/> for
-/// what a method that returns false means.
+/// Reads a stream, a unit at a time: nodes, the state, then groups with their pending entries and consumers, then producers. See <see cref="RdbValueReader"/>
+/// for what a method that returns false means.
 /// </summary>
 internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 {

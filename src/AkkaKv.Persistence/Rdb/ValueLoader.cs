@@ -11,7 +11,10 @@ using ScoreText = AkkaKv.Persistence.Rdb.Packed.ScoreText;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Loads the values of an RDB into a database. A listpack or intset within the store's limits is copied whole. Other values are added element by element, to a structure that is sized for the declared count. Duplicate keys and elements are refused.</summary>
+/// <summary>
+/// Loads the values of an RDB into a database. A listpack or intset within the store's limits is copied whole. Other values are added element by element, to a
+/// structure that is sized for the declared count. Duplicate keys and elements are refused.
+/// </summary>
 /// <param name="database">The database to load into at first.</param>
 public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 {
@@ -192,7 +195,8 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
             return;
         }
 
-        if (_count <= Limits.HashMaxListpackEntries && ExpiringListpack.IsInOrder(listpack) && _duplicates.AreSoundExpiringFields(listpack, Limits.HashMaxListpackValue))
+        if (_count <= Limits.HashMaxListpackEntries && ExpiringListpack.IsInOrder(listpack)
+            && _duplicates.AreSoundExpiringFields(listpack, Limits.HashMaxListpackValue))
         {
             Create(ValueLayout.ExpiringPacked, listpack);
             return;

@@ -1,8 +1,8 @@
 namespace AkkaKv.Replication;
 
 /// <summary>
-/// Epochs come in generations. The sentinels begin the next one only when a user accepts a loss of data, so an epoch of a later generation proves that consent to every node that sees it, however
-/// late. Sentinels that merely lost their state hand out no such epoch.
+/// Epochs come in generations. The sentinels begin the next one only when a user accepts a loss of data, so an epoch of a later generation proves that consent
+/// to every node that sees it, however late. Sentinels that merely lost their state hand out no such epoch.
 /// </summary>
 public static class EpochGeneration
 {

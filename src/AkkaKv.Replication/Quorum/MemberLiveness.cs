@@ -1,6 +1,9 @@
 namespace AkkaKv.Replication;
 
-/// <summary>When a master last heard from each data node. A connection whose packets are dropped stays open for a long time, so only silence shows that a node is out of reach.</summary>
+/// <summary>
+/// When a master last heard from each data node. A connection whose packets are dropped stays open for a long time, so only silence shows that a node is out of
+/// reach.
+/// </summary>
 internal sealed class MemberLiveness
 {
     /// <summary>Replicas confirm once a second, and retry about as often.</summary>

@@ -17,8 +17,10 @@ public static class OverwriteRules
         }
 
         var other = master.Epoch == 0 ? "leads no quorum" : string.Create(CultureInfo.InvariantCulture, $"is at epoch {master.Epoch}, offset {master.Offset}");
-        return string.Create(CultureInfo.InvariantCulture, $"Full resynchronisation refused: this node has data up to epoch {position.Epoch}, offset {position.Offset}, and the master {other}. ")
-            + "To let the node with the most data lead, see SENTINEL ACCEPT-DATA-LOSS <master-name> DRYRUN. To discard this node's data, stop it and move its files away.";
+        return string.Create(CultureInfo.InvariantCulture,
+            $"Full resynchronisation refused: this node has data up to epoch {position.Epoch}, offset {position.Offset}, and the master {other}. ")
+            + "To let the node with the most data lead, see SENTINEL ACCEPT-DATA-LOSS <master-name> DRYRUN. "
+            + "To discard this node's data, stop it and move its files away.";
     }
 
     /// <summary>Whether the node's keys may include acknowledged writes that the master's snapshot lacks.</summary>

@@ -1,9 +1,24 @@
 namespace AkkaKv.Replication;
 
-/// <summary>The master's side of the quorum protocol. It decides when the master may lead, and tracks the committed offset, which a majority of the members has reached.</summary>
-/// <remarks>A lease with a new epoch guarantees that no other master answers clients now. Every acknowledged write is on some majority of the members, so the master first collects the members' positions. If a majority that includes the master has no more data than the master, the master has every acknowledged write and appends a <see cref="QuorumMark"/> to its stream. Nothing may be appended before the mark, because the node would appear to have more data than it has. A member's position counts only if the member has seen the lease: this master answered its handshake, and it asked for the stream after that. A position sent earlier may have been overtaken by writes from the previous master. <para> A master bootstraps the shard when there are no acknowledged writes to preserve: at the first start, or after a user has accepted a data loss. Then every member's vote counts, even if it has lost writes, so the master must have the most data of all members that it can reach. A mark on any member proves an earlier quorum, whatever the sentinels remember. </para></remarks>
+/// <summary>
+/// The master's side of the quorum protocol. It decides when the master may lead, and tracks the committed offset, which a majority of the members has reached.
+/// </summary>
+/// <remarks>
+/// A lease with a new epoch guarantees that no other master answers clients now. Every acknowledged write is on some majority of the members, so the master
+/// first collects the members' positions. If a majority that includes the master has no more data than the master, the master has every acknowledged write and
+/// appends a <see cref="QuorumMark"/> to its stream. Nothing may be appended before the mark, because the node would appear to have more data than it has. A
+/// member's position counts only if the member has seen the lease: this master answered its handshake, and it asked for the stream after that. A position sent
+/// earlier may have been overtaken by writes from the previous master.
+/// <para>
+/// A master bootstraps the shard when there are no acknowledged writes to preserve: at the first start, or after a user has accepted a data loss. Then every
+/// member's vote counts, even if it has lost writes, so the master must have the most data of all members that it can reach. A mark on any member proves an
+/// earlier quorum, whatever the sentinels remember.
+/// </para>
+/// </remarks>
 /// <param name="standing">This node's member state.</param>
-/// <param name="declared">The members in the node's configuration. A shard without a quorum so far starts with them. Later changes are applied one member at a time.</param>
+/// <param name="declared">
+/// The members in the node's configuration. A shard without a quorum so far starts with them. Later changes are applied one member at a time.
+/// </param>
 public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<string> declared)
 {
     /// <summary>The error for a replica that asks for the stream before the first mark. The replica retries.</summary>
@@ -15,7 +30,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>How long a bootstrapping master waits for the sentinels to promote a node that has more data but was only about to become a member.</summary>
     private const long NewcomerWaitMs = 15_000;
 
-    /// <summary>The number of epochs to skip when the sentinels have lost their state. They may have granted epochs that only absent members have seen.</summary>
+    /// <summary>
+    /// The number of epochs to skip when the sentinels have lost their state. They may have granted epochs that only absent members have seen.
+    /// </summary>
     private const long ForgottenEpochs = 1_000;
 
     private readonly MemberLiveness _contact = new();
@@ -63,7 +80,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
     /// <summary>Whether a new bootstrap of the shard keeps the previous members instead of using the declared ones.</summary>
-    /// <remarks>When the sentinels declare the members, the list is only the goal of the next change. The sentinels keep counting the current members, and reserve nodes only for those.</remarks>
+    /// <remarks>
+    /// When the sentinels declare the members, the list is only the goal of the next change. The sentinels keep counting the current members, and reserve nodes
+    /// only for those.
+    /// </remarks>
     public bool KeepsMembers { get; init; }
 
     /// <summary>The current members of the quorum.</summary>
@@ -121,7 +141,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>Sets the declared members after a configuration change.</summary>
     public void Declare(IReadOnlyList<string> members) => declared = members;
 
-    /// <summary>Records the master's lease. Returns true for a new epoch: another master may have led in between, so attached replicas must reconnect.</summary>
+    /// <summary>
+    /// Records the master's lease. Returns true for a new epoch: another master may have led in between, so attached replicas must reconnect.
+    /// </summary>
     /// <param name="epoch">The lease's epoch.</param>
     /// <param name="hasPast">Whether a sentinel knows that the shard has acknowledged writes by a quorum.</param>
     /// <param name="isEstablished">Whether a majority of the sentinels has recorded that.</param>
@@ -182,7 +204,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
     }
 
-    /// <summary>Without marks, offsets may be of unrelated histories: keys beat no keys, and keys that were loaded without an offset (a restored file) yield only to a mark.</summary>
+    /// <summary>
+    /// Without marks, offsets may be of unrelated histories: keys beat no keys, and keys that were loaded without an offset (a restored file) yield only to a
+    /// mark.
+    /// </summary>
     private bool HasMore(QuorumMemberHello member, DataPosition own)
     {
         if (member.Position.Epoch > 0 || own.Epoch > 0)
@@ -198,12 +223,17 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return member.Position.Offset > own.Offset && !(HasKeys && own.Offset == 0);
     }
 
-    /// <summary>Whether the replica may get the decided resynchronisation now. A master that may lack acknowledged writes never replaces a replica's data.</summary>
+    /// <summary>
+    /// Whether the replica may get the decided resynchronisation now. A master that may lack acknowledged writes never replaces a replica's data.
+    /// </summary>
     public bool Admits(ReplicaHandshake handshake, SyncDecision decision) => handshake.Member is null
         ? IsMarked
         : Epoch > 0 && handshake.HeardInEpoch == Epoch && (IsMarked || decision.IsContinue);
 
-    /// <summary>Like <see cref="Admits"/>, on a replica that forwards its master's stream. It may lag behind its master, so it never gives a member a full resynchronisation.</summary>
+    /// <summary>
+    /// Like <see cref="Admits"/>, on a replica that forwards its master's stream. It may lag behind its master, so it never gives a member a full
+    /// resynchronisation.
+    /// </summary>
     public static bool ReplicaAdmits(ReplicaHandshake handshake, SyncDecision decision) => handshake.Member is null || decision.IsContinue;
 
     /// <summary>The replica gets the stream.</summary>
@@ -261,7 +291,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return IsServing && CommittedOffset >= _changedAt && NextMembers() is { } members ? new QuorumMark(Epoch, members) : null;
     }
 
-    /// <summary>The member list after adding or removing one node towards the declared list. Null if the lists match, or the node to add has not caught up yet. Members change one at a time, each after a majority has the previous change, so that any two majorities overlap.</summary>
+    /// <summary>
+    /// The member list after adding or removing one node towards the declared list. Null if the lists match, or the node to add has not caught up yet. Members
+    /// change one at a time, each after a majority has the previous change, so that any two majorities overlap.
+    /// </summary>
     private List<string>? NextMembers()
     {
         if (AreMembersAsDeclared())
@@ -370,7 +403,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return votes == Members.Count || (IsBootstrapping && votes >= Majority && _contact.ElapsedMs - _majoritySince >= BootstrapWaitMs);
     }
 
-    /// <summary>The sentinels promote only nodes that a mark names as members. Unless another node has a later mark, waiting for a newcomer would never end.</summary>
+    /// <summary>
+    /// The sentinels promote only nodes that a mark names as members. Unless another node has a later mark, waiting for a newcomer would never end.
+    /// </summary>
     private bool IsAwaited(string superior) =>
         IsMember(superior) && (!standing.IsOn || standing.Members.Contains(superior) || !(_contact.ElapsedMs - _majoritySince >= NewcomerWaitMs));
 

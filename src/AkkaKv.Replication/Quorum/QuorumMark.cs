@@ -6,10 +6,16 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Replication;
 
-/// <summary>A record in the stream by which a master asserts that its history up to here has every write that the shard ever acknowledged. It is encoded as a capability that other servers ignore (<c>REPLCONF capa quorum:…</c>), so real Redis replicas may be attached.</summary>
+/// <summary>
+/// A record in the stream by which a master asserts that its history up to here has every write that the shard ever acknowledged. It is encoded as a capability
+/// that other servers ignore (<c>REPLCONF capa quorum:…</c>), so real Redis replicas may be attached.
+/// </summary>
 /// <param name="Epoch">The epoch of the master's lease, which orders the masters of the shard.</param>
 /// <param name="Members">The data nodes that count, <c>host:port</c> each.</param>
-/// <param name="Readmitted">The <see cref="QuorumMemberState.Token"/> of a node that may have lost writes, and counts again once it has reached this mark. Empty if no node is readmitted.</param>
+/// <param name="Readmitted">
+/// The <see cref="QuorumMemberState.Token"/> of a node that may have lost writes, and counts again once it has reached this mark. Empty if no node is
+/// readmitted.
+/// </param>
 public sealed record QuorumMark(long Epoch, IReadOnlyList<string> Members, string Readmitted = "")
 {
     private static ReadOnlySpan<byte> Prefix => "quorum:"u8;
@@ -18,7 +24,8 @@ public sealed record QuorumMark(long Epoch, IReadOnlyList<string> Members, strin
     public byte[] Encode()
     {
         var output = new ArrayBufferWriter<byte>();
-        RequestWriter.Write(output, ["REPLCONF", "capa", string.Create(CultureInfo.InvariantCulture, $"quorum:{Epoch}:{Readmitted}:{string.Join(',', Members)}")]);
+        RequestWriter.Write(
+            output, ["REPLCONF", "capa", string.Create(CultureInfo.InvariantCulture, $"quorum:{Epoch}:{Readmitted}:{string.Join(',', Members)}")]);
         return output.WrittenSpan.ToArray();
     }
 

@@ -12,7 +12,10 @@ public sealed record QuorumMemberHello(string Name, DataPosition Position, bool 
 {
     private const string Prefix = "quorum-member:";
 
-    /// <summary>Whether the node holds any key. Only a node without a mark sends it, as the value 2 in the field of <see cref="IsWhole"/>, which older versions read as "not whole".</summary>
+    /// <summary>
+    /// Whether the node holds any key. Only a node without a mark sends it, as the value 2 in the field of <see cref="IsWhole"/>, which older versions read as
+    /// "not whole".
+    /// </summary>
     public bool HasKeys { get; init; }
 
     private int State => IsWhole ? 1 : HasKeys && Position.Epoch == 0 ? 2 : 0;

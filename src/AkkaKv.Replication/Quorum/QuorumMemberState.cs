@@ -1,7 +1,14 @@
 namespace AkkaKv.Replication;
 
-/// <summary>A data node's state as a quorum member: the last mark in its history, and whether it still has every write that it confirmed. Only then does its vote count when a master determines which node has the most data.</summary>
-/// <remarks>A node may lose confirmed writes when it is killed without an append-only file, or when its data are replaced by those of a server that is not proven complete. It counts again when a master names it in a mark appended after the node attached. An older mark, which the replica reads from the backlog, proves nothing about later losses.</remarks>
+/// <summary>
+/// A data node's state as a quorum member: the last mark in its history, and whether it still has every write that it confirmed. Only then does its vote count
+/// when a master determines which node has the most data.
+/// </summary>
+/// <remarks>
+/// A node may lose confirmed writes when it is killed without an append-only file, or when its data are replaced by those of a server that is not proven
+/// complete. It counts again when a master names it in a mark appended after the node attached. An older mark, which the replica reads from the backlog, proves
+/// nothing about later losses.
+/// </remarks>
 public sealed class QuorumMemberState(string name)
 {
     private long _offsetMax = long.MaxValue;
@@ -27,10 +34,15 @@ public sealed class QuorumMemberState(string name)
     /// <summary>The node's data position at a replication offset.</summary>
     public DataPosition At(long offset) => new(Epoch, Math.Min(offset, _offsetMax));
 
-    /// <summary>Freezes the reported offset when the node becomes a master. Until it may append a mark, other bytes in its stream do not advance its position.</summary>
+    /// <summary>
+    /// Freezes the reported offset when the node becomes a master. Until it may append a mark, other bytes in its stream do not advance its position.
+    /// </summary>
     public void BecomeMaster(long offset) => _offsetMax = offset;
 
-    /// <summary>Called when the data are loaded. If the configuration made the node a master before that, its frozen offset is updated from the empty state to the loaded one.</summary>
+    /// <summary>
+    /// Called when the data are loaded. If the configuration made the node a master before that, its frozen offset is updated from the empty state to the
+    /// loaded one.
+    /// </summary>
     public void Loaded(long offset)
     {
         if (_offsetMax != long.MaxValue)

@@ -3,7 +3,10 @@ using AkkaKv.Routing.Masters;
 
 namespace AkkaKv.Routing.Clients;
 
-/// <summary>A client's lanes, one per shard that it uses. The home lane always has a dedicated connection, on which the client logs in, appears in CLIENT LIST, and runs commands without keys. Any shard can be the home; it changes transparently when that shard is down or has no slots.</summary>
+/// <summary>
+/// A client's lanes, one per shard that it uses. The home lane always has a dedicated connection, on which the client logs in, appears in CLIENT LIST, and runs
+/// commands without keys. Any shard can be the home; it changes transparently when that shard is down or has no slots.
+/// </summary>
 internal sealed class ClientLanes(RoutedClient client)
 {
     private readonly List<ShardLane> _lanes = [];
@@ -12,7 +15,10 @@ internal sealed class ClientLanes(RoutedClient client)
     /// <summary>Null until a shard is known.</summary>
     public ShardLane? Home { get; private set; }
 
-    /// <summary>Whether a master has accepted the client since its home connection was last lost. CLIENT KILL and ACL DELUSER look like such a loss, so nothing is sent until then.</summary>
+    /// <summary>
+    /// Whether a master has accepted the client since its home connection was last lost. CLIENT KILL and ACL DELUSER look like such a loss, so nothing is sent
+    /// until then.
+    /// </summary>
     public bool IsAdmitted { get; private set; }
 
     public bool WasAdmitted { get; private set; }

@@ -5,7 +5,8 @@ namespace AkkaKv.Routing.Clients;
 
 /// <summary>Bounds the memory that the router holds for a client: first by backpressure, and past the hard limits by closing the connection.</summary>
 /// <remarks>
-/// A shared connection cannot be paused for one client. So a client may have only a window of requests on shared connections, and after a large reply it uses its own for a while.
+/// A shared connection cannot be paused for one client. So a client may have only a window of requests on shared connections, and after a large reply it uses
+/// its own for a while.
 /// </remarks>
 internal sealed class ClientLimits(RoutedClient client)
 {
@@ -33,7 +34,10 @@ internal sealed class ClientLimits(RoutedClient client)
 
     public bool MayShare => _smallRepliesDue == 0;
 
-    /// <summary>As in Redis, the router keeps reading from a client that does not read its replies: many libraries send a whole pipeline first. It also keeps reading from a blocked client, to detect a disconnect.</summary>
+    /// <summary>
+    /// As in Redis, the router keeps reading from a client that does not read its replies: many libraries send a whole pipeline first. It also keeps reading
+    /// from a blocked client, to detect a disconnect.
+    /// </summary>
     public bool WantsRequests => client.Queue.RequestBytes < Loop.Limits.ParkBytesMax || client.UnsentBytes > 0 || client.Queue.Head is { Blocks: true };
 
     private RouterLoop Loop => client.Loop;
@@ -66,7 +70,9 @@ internal sealed class ClientLimits(RoutedClient client)
         }
     }
 
-    /// <summary>Whether to stop reading replies from a connection. Replies that are smaller than their requests are always read, since that frees memory.</summary>
+    /// <summary>
+    /// Whether to stop reading replies from a connection. Replies that are smaller than their requests are always read, since that frees memory.
+    /// </summary>
     public bool MustPause(DedicatedConnection connection)
     {
         // Other clients wait for the few bytes that end this one's change.
@@ -112,7 +118,8 @@ internal sealed class ClientLimits(RoutedClient client)
     public void Cron()
     {
         var timeoutMs = Loop.Settings.IdleTimeoutSeconds * 1000;
-        if (timeoutMs > 0 && Loop.NowMs - client.ActiveAtMs > timeoutMs && client.Queue.Head is null && client.State is { IsSubscribed: false, IsMonitor: false })
+        if (timeoutMs > 0 && Loop.NowMs - client.ActiveAtMs > timeoutMs && client.Queue.Head is null
+            && client.State is { IsSubscribed: false, IsMonitor: false })
         {
             Loop.Statistics.Count(RouterErrorKind.IdleTimeout);
             client.Abort();

@@ -4,7 +4,9 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Clients;
 
-/// <summary>A client's connection state. A master has accepted all of it, and the router replays it on every other connection that it opens for the client.</summary>
+/// <summary>
+/// A client's connection state. A master has accepted all of it, and the router replays it on every other connection that it opens for the client.
+/// </summary>
 internal sealed class ClientState
 {
     private const string InvalidationChannel = "__redis__:invalidate";
@@ -68,14 +70,17 @@ internal sealed class ClientState
     /// <summary>Whether the client receives push messages from every shard.</summary>
     public bool Listens => IsSubscribed || _isBroadcast || IsMonitor;
 
-    /// <summary>Whether the client needs a connection to every shard. That includes a client that knows its id, because others may redirect invalidations to it.</summary>
+    /// <summary>
+    /// Whether the client needs a connection to every shard. That includes a client that knows its id, because others may redirect invalidations to it.
+    /// </summary>
     public bool NeedsAllShards => Listens || KnowsId;
 
     public bool HearsRedirectedInvalidations => _subscriptions[0].Contains(InvalidationChannel);
 
     /// <summary>Null if the client needs connections of its own.</summary>
     public SharedIdentity? Identity => _identity ??= User is null || Listens || IsTracking || _settings.ContainsKey("client|import-source") ? null
-        : new SharedIdentity(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0", _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
+        : new SharedIdentity(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0",
+            _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
 
     /// <summary>The requests that replay the state, except the login and the subscriptions.</summary>
     public IEnumerable<OwnedArguments> Settings => _settings.Values.Concat(_tracking);
@@ -84,7 +89,8 @@ internal sealed class ClientState
     public IEnumerable<OwnedArguments> Subscriptions =>
         _subscriptions.Zip(SubscribeCommands).Where(kind => kind.First.Count > 0).Select(kind => RouterRequestBuilder.Of([kind.Second, .. kind.First]));
 
-    public void SetUser(string? user, bool hasPassword, long nowMs) => (IsUserKnown, User, HasPassword, LoggedInAtMs, _identity) = (true, user, hasPassword, nowMs, null);
+    public void SetUser(string? user, bool hasPassword, long nowMs) =>
+        (IsUserKnown, User, HasPassword, LoggedInAtMs, _identity) = (true, user, hasPassword, nowMs, null);
 
     /// <summary>Marks the user as unknown, because the client's master does not report it.</summary>
     public void ForgetUser() => (IsUserKnown, User, _identity) = (false, null, null);

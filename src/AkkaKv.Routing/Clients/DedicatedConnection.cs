@@ -7,7 +7,10 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Clients;
 
-/// <summary>One client's dedicated connection to a master. It has the client's state, carries the requests that cannot use a shared connection, and receives the client's push messages.</summary>
+/// <summary>
+/// One client's dedicated connection to a master. It has the client's state, carries the requests that cannot use a shared connection, and receives the
+/// client's push messages.
+/// </summary>
 internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address) : MasterConnection(lane.Shard, address)
 {
     private const int LoadedScriptsMax = 1_000;
@@ -37,7 +40,10 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
 
     public bool IsPaused { get; private set; }
 
-    /// <summary>Whether the master has yet to accept a state change or to answer a <see cref="Probe"/>. Later requests must wait, because they would run even if the change is refused.</summary>
+    /// <summary>
+    /// Whether the master has yet to accept a state change or to answer a <see cref="Probe"/>. Later requests must wait, because they would run even if the
+    /// change is refused.
+    /// </summary>
     public bool IsChanging => _requiredCount > 0 && IsUsable;
 
     public override bool WantsInput => !IsPaused;
@@ -107,7 +113,8 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
     }
 
     /// <summary>
-    /// Holds the client's next request until the master has answered here. The sockets of a killed master close one after the other, and a write that followed a lost one at once would be lost too.
+    /// Holds the client's next request until the master has answered here. The sockets of a killed master close one after the other, and a write that followed
+    /// a lost one at once would be lost too.
     /// </summary>
     public void Probe()
     {
@@ -129,7 +136,10 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
         }
     }
 
-    /// <summary>Replays a request that sets connection state. A master that trusts the router skips the ACL check, except for subscriptions and MONITOR, for which the user may have lost permission.</summary>
+    /// <summary>
+    /// Replays a request that sets connection state. A master that trusts the router skips the ACL check, except for subscriptions and MONITOR, for which the
+    /// user may have lost permission.
+    /// </summary>
     public void Repeat(OwnedArguments request, int frames = 1)
     {
         var command = RoutedCommand.Of(request.View);
@@ -199,7 +209,8 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
     protected override bool MayBePush(byte type) => type switch
     {
         (byte)'>' => true,
-        (byte)'*' => Client.State is { IsSubscribed: true, IsResp3: false } || NextAwaited is null or { Command.Action: RouterAction.Subscription, Transaction: null },
+        (byte)'*' =>
+            Client.State is { IsSubscribed: true, IsResp3: false } || NextAwaited is null or { Command.Action: RouterAction.Subscription, Transaction: null },
         (byte)'+' => Client.State.IsMonitor,
         _ => false,
     };
@@ -239,7 +250,9 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
         return rest[..rest.IndexOf((byte)'\r')];
     }
 
-    /// <summary>Sends a request that must succeed, or else closes the connection: the client's requests would run with other rights, or in another database.</summary>
+    /// <summary>
+    /// Sends a request that must succeed, or else closes the connection: the client's requests would run with other rights, or in another database.
+    /// </summary>
     private void Require(OwnedArguments request, int frames = 1, Action<RespValue>? then = null)
     {
         _requiredCount++;

@@ -34,7 +34,9 @@ internal sealed class RequestQueue(RequestPool pool)
         RequestBytes += request.HeldBytes;
     }
 
-    /// <summary>Splits a <see cref="RequestGroup"/> into single requests in the same state; the given instance becomes the first. Does nothing to a single request.</summary>
+    /// <summary>
+    /// Splits a <see cref="RequestGroup"/> into single requests in the same state; the given instance becomes the first. Does nothing to a single request.
+    /// </summary>
     public void Split(Request group)
     {
         if (group.Count == 1)
@@ -46,7 +48,8 @@ internal sealed class RequestQueue(RequestPool pool)
         for (var i = 1; i < members.Count; i++)
         {
             last = last.Next = pool.Take(members[i], hasSlots: false);
-            (last.State, last.Lane, last.IsPlanned, last.FramesLeft, last.ArrivedAtNanoseconds) = (group.State, group.Lane, group.IsPlanned, group.FramesLeft, group.ArrivedAtNanoseconds);
+            (last.State, last.Lane, last.IsPlanned, last.FramesLeft, last.ArrivedAtNanoseconds) = (group.State, group.Lane, group.IsPlanned, group.FramesLeft,
+                group.ArrivedAtNanoseconds);
             RequestBytes += last.Bytes.Length;
         }
 

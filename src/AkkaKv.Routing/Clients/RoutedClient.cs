@@ -87,7 +87,9 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public override bool WantsInput => !_isPaused;
 
-    /// <summary>Only a master knows whether a new client must log in. If none answers in time, large requests are read so that they can get their errors.</summary>
+    /// <summary>
+    /// Only a master knows whether a new client must log in. If none answers in time, large requests are read so that they can get their errors.
+    /// </summary>
     private bool IsLoginPending => !Lanes.WasAdmitted && !Forwarder.HasWaitedTooLong(ConnectedAtMs);
 
     public override void OnConnected(IRouterSocket socket)

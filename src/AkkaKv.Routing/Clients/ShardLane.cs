@@ -161,7 +161,8 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
     {
         _isAtReplica = isReplica;
 
-        // If the master is still the same, the client has missed messages and must be disconnected to notice. A node that is now a replica closed the connection for its handover.
+        // If the master is still the same, the client has missed messages and must be disconnected to notice. A node that is now a replica closed the
+        // connection for its handover.
         if (wasDismissed)
         {
             client.Dismiss(null);

@@ -6,7 +6,10 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Records a client state change that a master has accepted, and replays it on the client's other connections. If push messages depend on the change, the reply waits until every shard that is up has it.</summary>
+/// <summary>
+/// Records a client state change that a master has accepted, and replays it on the client's other connections. If push messages depend on the change, the reply
+/// waits until every shard that is up has it.
+/// </summary>
 internal sealed class ClientStateSync(RoutedClient client)
 {
     /// <summary>The longest time that the reply to CLIENT ID waits for a slow shard.</summary>
@@ -100,7 +103,8 @@ internal sealed class ClientStateSync(RoutedClient client)
         }
 
         var replies = request.Reply.Span[0] == '*' ? Merging.ReplyMerge.Elements(request.Reply.Span) : [];
-        return [.. queued.Where(change => change.Index < replies.Count).Select(change => (change.Request, !RouterErrors.IsError(request.Reply.Span[replies[change.Index]])))];
+        return [.. queued.Where(change => change.Index < replies.Count)
+            .Select(change => (change.Request, !RouterErrors.IsError(request.Reply.Span[replies[change.Index]])))];
     }
 
     private void Apply(RoutedCommand command, in Arguments arguments, DedicatedConnection origin, List<(OwnedArguments, int)> changes)

@@ -14,7 +14,10 @@ internal sealed class ClientTransactions(RoutedClient client)
 
     public Watch? Watch { get; private set; }
 
-    /// <summary>Whether a master has accepted MULTI for this login. Until then the router waits for MULTI's reply, to know whether the following commands are queued or executed.</summary>
+    /// <summary>
+    /// Whether a master has accepted MULTI for this login. Until then the router waits for MULTI's reply, to know whether the following commands are queued or
+    /// executed.
+    /// </summary>
     public bool MayPipeline { get; set; }
 
     public long Bytes => Open?.Log.Length ?? 0;
@@ -209,7 +212,8 @@ internal sealed class ClientTransactions(RoutedClient client)
             return RouterErrors.NotInTransaction;
         }
 
-        if (client.Loop.Shards.HasSlots && request.Command.Rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.Cursor or RouteTo.Owners or RouteTo.Query or RouteTo.IndexDefinitions)
+        if (client.Loop.Shards.HasSlots && request.Command.Rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.Cursor or RouteTo.Owners
+            or RouteTo.Query or RouteTo.IndexDefinitions)
         {
             return RouterErrors.SeveralShardsInTransaction;
         }

@@ -219,7 +219,8 @@ internal sealed class FanOut(RoutedClient client)
     public Request AddPart(Request request, ShardLane lane)
     {
         var part = Pool.TakeEmpty();
-        (part.Command, part.Lane, part.Blocks, part.HasCaching, part.EnsureDetails().Whole) = (request.Command, lane, request.Blocks, request.HasCaching, request);
+        (part.Command, part.Lane, part.Blocks, part.HasCaching, part.EnsureDetails().Whole) = (request.Command, lane, request.Blocks,
+            request.HasCaching, request);
         request.Details!.Parts!.Add(part);
         return part;
     }

@@ -6,7 +6,10 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Forwarding;
 
 /// <summary>Sends a client's requests to the masters, in order, as soon as each may go. Every request takes this path, with one shard or with many.</summary>
-/// <remarks>Requests for different shards can overtake each other. A request that changes the client's state, blocks, or goes to all shards runs alone instead: earlier requests are answered before it is sent, and it is answered before the next is sent.</remarks>
+/// <remarks>
+/// Requests for different shards can overtake each other. A request that changes the client's state, blocks, or goes to all shards runs alone instead: earlier
+/// requests are answered before it is sent, and it is answered before the next is sent.
+/// </remarks>
 internal sealed class Forwarder
 {
     /// <summary>Even with a park timeout of 0, a connection may take this long to be made.</summary>
@@ -241,12 +244,17 @@ internal sealed class Forwarder
         return action is RouterAction.Replication or RouterAction.FlushScripts || (to != RouteTo.SplitKeys && FanOut.Applies(request));
     }
 
-    /// <summary>Whether later requests depend on this one's reply. A request for several slots is refused as a whole when one of them moves, while the others are still served.</summary>
+    /// <summary>
+    /// Whether later requests depend on this one's reply. A request for several slots is refused as a whole when one of them moves, while the others are still
+    /// served.
+    /// </summary>
     private bool IsBarrier(Request request) => request.Transaction is not null
         ? request.TransactionOffset == 0 && !Transactions.MayPipeline
         : request.Slot == Request.SeveralSlots && _loop.Shards.AreSlotsMoving;
 
-    /// <summary>A slot's new owner may refuse this request, then learn of the move and execute the next. This request could then not be retried in order.</summary>
+    /// <summary>
+    /// A slot's new owner may refuse this request, then learn of the move and execute the next. This request could then not be retried in order.
+    /// </summary>
     private bool MayComeTooEarly(Request request) => !request.IsQueued && _loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
 
     private bool TrySendWhole(Request request)
@@ -362,7 +370,10 @@ internal sealed class Forwarder
         _ => false,
     };
 
-    /// <summary>Asks a master for the ACL check of a request that no single master gets whole. Returns false until the reply arrives; a denial becomes the request's reply.</summary>
+    /// <summary>
+    /// Asks a master for the ACL check of a request that no single master gets whole. Returns false until the reply arrives; a denial becomes the request's
+    /// reply.
+    /// </summary>
     private bool TryCheckRights(Request request)
     {
         if (request.Details is { IsChecked: true })
@@ -470,7 +481,8 @@ internal sealed class Forwarder
 
         // Later requests would run as another user, in another database, or outside their transaction.
         var isMulti = request is { Transaction: not null, TransactionOffset: 0 };
-        if (isMulti || (request.Transaction is null && (request.Command.Action is RouterAction.Login or RouterAction.Reset or RouterAction.Watch || request.Command.Name is "select" or "client|tracking")))
+        if (isMulti || (request.Transaction is null && (request.Command.Action is RouterAction.Login or RouterAction.Reset or RouterAction.Watch
+            || request.Command.Name is "select" or "client|tracking")))
         {
             _client.EndAt(request.Next);
         }

@@ -97,7 +97,10 @@ internal sealed class ReplyHandler(RoutedClient client)
         }
     }
 
-    /// <summary>Queues a complete push message. It must not overtake a reply from the same connection, or an invalidation could arrive before the value that it invalidates.</summary>
+    /// <summary>
+    /// Queues a complete push message. It must not overtake a reply from the same connection, or an invalidation could arrive before the value that it
+    /// invalidates.
+    /// </summary>
     public void OnPush(DedicatedConnection? connection, ReadOnlySpan<byte> message)
     {
         var sync = client.Forwarder.Sync;
@@ -155,7 +158,8 @@ internal sealed class ReplyHandler(RoutedClient client)
         {
             OnConfigured();
         }
-        else if (origin is not null && (request.Transaction is { } transaction ? action == RouterAction.Exec && transaction.StateChanges is not null : request.Command.ChangesState))
+        else if (origin is not null
+            && (request.Transaction is { } transaction ? action == RouterAction.Exec && transaction.StateChanges is not null : request.Command.ChangesState))
         {
             client.Forwarder.Sync.OnAnswered(request, origin);
         }

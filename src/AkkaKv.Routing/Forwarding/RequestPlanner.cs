@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Decides, once and in the client's order, everything about a request that depends on earlier ones: its transaction, its reply mode, and whether the router refuses it.</summary>
+/// <summary>
+/// Decides, once and in the client's order, everything about a request that depends on earlier ones: its transaction, its reply mode, and whether the router
+/// refuses it.
+/// </summary>
 internal sealed class RequestPlanner(RoutedClient client, ClientTransactions transactions)
 {
     private readonly ReplyFilter _filter = new();
@@ -75,7 +78,9 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
         }
     }
 
-    /// <summary>Applies a CLIENT REPLY that has passed the ACL check. Masters keep answering, because the replies tell the router which requests were executed.</summary>
+    /// <summary>
+    /// Applies a CLIENT REPLY that has passed the ACL check. Masters keep answering, because the replies tell the router which requests were executed.
+    /// </summary>
     public void ObeyReplyMode(Request request)
     {
         var reply = _filter.Obey(client.Loop.Requests.Parse(request));
@@ -95,7 +100,8 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
 
         if (IsBarredBySubscription(command))
         {
-            return RouterErrors.Refused($"ERR Can't execute '{command.Name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+            return RouterErrors.Refused(
+                $"ERR Can't execute '{command.Name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
         }
 
         if (!hasSlots)
@@ -117,9 +123,12 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
     }
 
     private bool MaySplit(Request request) =>
-        request.Command.Rule.To == RouteTo.SplitKeys && (!MsetexArguments.Has(request.Command.Row!) || MsetexArguments.MaySplit(client.Loop.Requests.Parse(request)));
+        request.Command.Rule.To == RouteTo.SplitKeys
+            && (!MsetexArguments.Has(request.Command.Row!) || MsetexArguments.MaySplit(client.Loop.Requests.Parse(request)));
 
-    /// <summary>Allows a client that only wants a snapshot, such as <c>redis-cli --rdb</c>. Refuses a real replica, which sends its listening port first.</summary>
+    /// <summary>
+    /// Allows a client that only wants a snapshot, such as <c>redis-cli --rdb</c>. Refuses a real replica, which sends its listening port first.
+    /// </summary>
     private RouterError? FindReplicationRefusal(Request request)
     {
         if (request.Command.Name != "replconf")

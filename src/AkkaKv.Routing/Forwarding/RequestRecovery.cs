@@ -7,7 +7,11 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Forwarding;
 
 /// <summary>Decides whether to retry or fail a client's requests after one was refused or lost. It runs when the client has no request in flight.</summary>
-/// <remarks>A request that was certainly not executed, or only reads, is sent again, and so are later reads, which must see its effect. A lost write is never sent again. Nor is a request that a later write of the client may have overtaken, even with other keys: after <c>GET data</c>, <c>DEL lock</c>, a repeated GET could see a write of the lock's next holder. Other shards are always independent; other slots only after MOVED.</remarks>
+/// <remarks>
+/// A request that was certainly not executed, or only reads, is sent again, and so are later reads, which must see its effect. A lost write is never sent
+/// again. Nor is a request that a later write of the client may have overtaken, even with other keys: after <c>GET data</c>, <c>DEL lock</c>, a repeated GET
+/// could see a write of the lock's next holder. Other shards are always independent; other slots only after MOVED.
+/// </remarks>
 internal sealed class RequestRecovery(RoutedClient client)
 {
     /// <summary>Retry limit for a read that keeps losing its connection: the read itself may be crashing the masters.</summary>
@@ -60,7 +64,8 @@ internal sealed class RequestRecovery(RoutedClient client)
         RequestState.Lost => true,
         RequestState.Refused => false,
         _ when request.Command.Row is null && RouterErrors.SaysNotUnderstood(request.Reply.Span) => false,
-        _ => !RouterErrors.SaysNotExecuted(request.Reply.Span) && !(request.Transaction is not null && request.Reply.Span is [(byte)'_', ..] or [(byte)'*', (byte)'-', ..]),
+        _ => !RouterErrors.SaysNotExecuted(request.Reply.Span)
+            && !(request.Transaction is not null && request.Reply.Span is [(byte)'_', ..] or [(byte)'*', (byte)'-', ..]),
     };
 
     /// <summary>The requests that were sent to a master; for a fan-out request, its parts.</summary>
@@ -115,7 +120,8 @@ internal sealed class RequestRecovery(RoutedClient client)
             case RequestState.Lost:
                 return DecideLost(request, isOvertaken);
             default:
-                if (request.State == RequestState.Answered && !MayWrite(request) && !isOvertaken && request.Command.Row is { MayRevealData: true } && HistoryOf(request.Lane!).Precedes(request))
+                if (request.State == RequestState.Answered && !MayWrite(request) && !isOvertaken && request.Command.Row is { MayRevealData: true }
+                    && HistoryOf(request.Lane!).Precedes(request))
                 {
                     Repeat(request);
                 }
@@ -204,7 +210,8 @@ internal sealed class RequestRecovery(RoutedClient client)
         if (request.State == RequestState.Lost)
         {
             // A library runs a transaction again after a disconnect, so one that must not run twice gets an error.
-            if (transaction.StateChanges is not null || (MayWrite(request) && (transaction.Effects & RequestEffects.Unrepeatable) != RequestEffects.Unrepeatable))
+            if (transaction.StateChanges is not null
+                || (MayWrite(request) && (transaction.Effects & RequestEffects.Unrepeatable) != RequestEffects.Unrepeatable))
             {
                 return false;
             }
@@ -217,7 +224,8 @@ internal sealed class RequestRecovery(RoutedClient client)
         {
             DecideRefused(request, isOvertaken);
         }
-        else if (request.State == RequestState.Syncing && request != client.Forwarder.Sync.Pending && transaction is { Watch: null, StateChanges: null } && !MayWrite(request) && !isOvertaken && HistoryOf(request.Lane!).Precedes(request))
+        else if (request.State == RequestState.Syncing && request != client.Forwarder.Sync.Pending && transaction is { Watch: null, StateChanges: null }
+            && !MayWrite(request) && !isOvertaken && HistoryOf(request.Lane!).Precedes(request))
         {
             Repeat(request);
         }

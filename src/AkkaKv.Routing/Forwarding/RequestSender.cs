@@ -43,7 +43,8 @@ internal sealed class RequestSender(RoutedClient client)
     }
 
     private bool MayShare(Request request) =>
-        request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare && client.State.Identity is not null;
+        request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare
+            && client.State.Identity is not null;
 
     private bool TrySendOnOwn(Request request, ShardLane lane, DedicatedConnection own)
     {
@@ -51,7 +52,8 @@ internal sealed class RequestSender(RoutedClient client)
         var command = request.Command;
 
         // Wait for the replies that show whether the transaction has failed, before it is queued again.
-        if (request.Transaction is not null && client.Lanes.InFlight > 0 && (!ClientTransactions.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))
+        if (request.Transaction is not null && client.Lanes.InFlight > 0
+            && (!ClientTransactions.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))
         {
             return false;
         }
@@ -112,7 +114,8 @@ internal sealed class RequestSender(RoutedClient client)
     }
 
     private bool ExpectsNoReply(Request request) =>
-        request.Command.Name != "replconf" || (client.Loop.Requests.Parse(request) is var arguments && (arguments.Is(1, "ack"u8) || arguments.Is(1, "getack"u8)));
+        request.Command.Name != "replconf"
+            || (client.Loop.Requests.Parse(request) is var arguments && (arguments.Is(1, "ack"u8) || arguments.Is(1, "getack"u8)));
 
     private void PassOn(Request request, DedicatedConnection own)
     {

@@ -3,7 +3,9 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Masters;
 
-/// <summary>The loop's own connection to a master. It shows whether the master can be reached, fetches its settings, and reports which clients are active.</summary>
+/// <summary>
+/// The loop's own connection to a master. It shows whether the master can be reached, fetches its settings, and reports which clients are active.
+/// </summary>
 internal sealed class ControlConnection(RoutedShard shard, MasterAddress address) : MasterConnection(shard, address)
 {
     private const long ReportAgeMaxMs = 250;
@@ -49,7 +51,9 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         return true;
     }
 
-    /// <summary>Ends a client's blocking command with an error, unless it has been served. Closing its connection instead could lose a popped element.</summary>
+    /// <summary>
+    /// Ends a client's blocking command with an error, unless it has been served. Closing its connection instead could lose a popped element.
+    /// </summary>
     public void Unblock(long clientId)
     {
         if (IsUsable && IsTrusted)

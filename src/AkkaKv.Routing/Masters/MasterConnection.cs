@@ -349,7 +349,8 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     private void OnNamed(RespValue reply, bool offersProof)
     {
         HasItsId = !reply.IsError;
-        if (reply.IsError && (reply.Text.StartsWith("ERR max number of clients", StringComparison.Ordinal) || reply.Text.StartsWith("DENIED", StringComparison.Ordinal)))
+        if (reply.IsError
+            && (reply.Text.StartsWith("ERR max number of clients", StringComparison.Ordinal) || reply.Text.StartsWith("DENIED", StringComparison.Ordinal)))
         {
             Refusal = reply.Text;
             Close();
@@ -367,7 +368,8 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         RunId = challenge.IsError ? null : "";
         if (!challenge.IsError)
         {
-            var trust = RouterRequestBuilder.Routed(["TRUST", Commands.Sessions.RouterProof.Of(secret.Current, challenge.Text), RouterRequestBuilder.Number(Id), .. Origin]);
+            var trust = RouterRequestBuilder.Routed(
+                ["TRUST", Commands.Sessions.RouterProof.Of(secret.Current, challenge.Text), RouterRequestBuilder.Number(Id), .. Origin]);
             if (secret.Previous.Length > 0)
             {
                 Ask(trust.View, reply => OnFirstProofAnswered(reply, secret.Previous));
@@ -381,7 +383,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         BeginIntroduction();
     }
 
-    /// <summary>During a secret rotation, the connection's state is sent only after this reply, so that the same connection can retry with the previous secret.</summary>
+    /// <summary>
+    /// During a secret rotation, the connection's state is sent only after this reply, so that the same connection can retry with the previous secret.
+    /// </summary>
     private void OnFirstProofAnswered(RespValue reply, string previous)
     {
         if (reply.IsError && reply.Text.StartsWith("WRONGPASS", StringComparison.Ordinal))

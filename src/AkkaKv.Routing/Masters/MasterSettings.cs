@@ -10,16 +10,19 @@ namespace AkkaKv.Routing.Masters;
 /// <param name="Normal"><c>client-output-buffer-limit normal</c>.</param>
 /// <param name="PubSub"><c>client-output-buffer-limit pubsub</c>.</param>
 /// <param name="HasKeyRules">Whether some user may use some keys but not others.</param>
-internal sealed record MasterSettings(long IdleTimeoutSeconds, long BulkLengthMax, long InputBytesMax, ClientOutputLimit Normal, ClientOutputLimit PubSub, bool HasKeyRules)
+internal sealed record MasterSettings(
+    long IdleTimeoutSeconds, long BulkLengthMax, long InputBytesMax, ClientOutputLimit Normal, ClientOutputLimit PubSub, bool HasKeyRules)
 {
     private const long Megabyte = 1024 * 1024;
 
     /// <summary>Redis's defaults, for masters that report nothing.</summary>
-    public static MasterSettings Default { get; } = new(0, RequestLimits.BulkLengthDefaultMax, 1024 * Megabyte, default, new(32 * Megabyte, 8 * Megabyte, 60), HasKeyRules: false);
+    public static MasterSettings Default { get; } = new(
+        0, RequestLimits.BulkLengthDefaultMax, 1024 * Megabyte, default, new(32 * Megabyte, 8 * Megabyte, 60), HasKeyRules: false);
 
     /// <summary>Reads the reply to CLIENT ROUTED REPORT, which later releases may extend.</summary>
     public static MasterSettings? Read(RespValue reply) =>
-        reply.Items.Select(item => item.Integer).ToArray() is [var timeout, var bulk, var input, var hard, var soft, var seconds, var pubSubHard, var pubSubSoft, var pubSubSeconds, var keyRules, ..]
+        reply.Items.Select(item => item.Integer).ToArray() is [var timeout, var bulk, var input, var hard, var soft, var seconds, var pubSubHard,
+            var pubSubSoft, var pubSubSeconds, var keyRules, ..]
             ? new(timeout, bulk, input, new(hard, soft, (int)seconds), new(pubSubHard, pubSubSoft, (int)pubSubSeconds), keyRules != 0)
             : null;
 }

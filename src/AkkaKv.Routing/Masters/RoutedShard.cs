@@ -139,7 +139,8 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     {
         if (!RejectsProof)
         {
-            loop.Host.Warn($"The master {Master?.Host}:{Master?.Port} has another akkakv.cluster.secret. Until the secrets match, each client needs its own connection to it");
+            loop.Host.Warn($"The master {Master?.Host}:{Master?.Port} has another akkakv.cluster.secret. "
+                + $"Until the secrets match, each client needs its own connection to it");
         }
 
         (RejectsProof, _proofRetryAtMs) = (true, loop.NowMs + ProofRetryMs);
@@ -232,7 +233,8 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
             control.Report();
         }
 
-        if (RejectsProof && loop.NowMs >= _proofRetryAtMs && Control is { IsUsable: true } && !_connections.Any(connection => connection is SecretRetryConnection))
+        if (RejectsProof && loop.NowMs >= _proofRetryAtMs && Control is { IsUsable: true }
+            && !_connections.Any(connection => connection is SecretRetryConnection))
         {
             _proofRetryAtMs = loop.NowMs + ProofRetryMs;
             new SecretRetryConnection(this, Control.Address).Open();

@@ -1,6 +1,8 @@
 namespace AkkaKv.Routing.Masters;
 
-/// <summary>Retries authentication at a master that has rejected the router's secret, because either side may have reloaded it. No client depends on this connection.</summary>
+/// <summary>
+/// Retries authentication at a master that has rejected the router's secret, because either side may have reloaded it. No client depends on this connection.
+/// </summary>
 internal sealed class SecretRetryConnection(RoutedShard shard, MasterAddress address) : MasterConnection(shard, address)
 {
     protected override long Id { get; } = shard.Loop.Host.NextClientId();

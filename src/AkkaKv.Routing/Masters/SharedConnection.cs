@@ -12,8 +12,8 @@ namespace AkkaKv.Routing.Masters;
 internal sealed record SharedIdentity(string User, bool HasPassword, bool IsResp3, string Database, bool IsNoTouch);
 
 /// <summary>
-/// Carries the plain requests of many clients, so that the master reads and answers them in batches. Each client has logged in on a connection of its own. Reads and writes have separate ones,
-/// because a write that the master holds back also holds all requests behind it.
+/// Carries the plain requests of many clients, so that the master reads and answers them in batches. Each client has logged in on a connection of its own.
+/// Reads and writes have separate ones, because a write that the master holds back also holds all requests behind it.
 /// </summary>
 internal sealed class SharedConnection(RoutedShard shard, MasterAddress address, SharedIdentity identity, bool carriesWrites) : MasterConnection(shard, address)
 {

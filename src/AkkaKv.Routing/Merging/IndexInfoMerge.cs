@@ -6,7 +6,9 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Routing.Merging;
 
-/// <summary>Merges the FT.INFO replies of several masters: the first reply, with the figures of all. Order and types are kept, because some clients read by position.</summary>
+/// <summary>
+/// Merges the FT.INFO replies of several masters: the first reply, with the figures of all. Order and types are kept, because some clients read by position.
+/// </summary>
 internal static class IndexInfoMerge
 {
     /// <summary>The entries with nested figures. Other nested entries are the index definition, in which any word may be a user-chosen name.</summary>
@@ -78,7 +80,8 @@ internal static class IndexInfoMerge
     }
 
     /// <summary>The content of a string or a number.</summary>
-    private static ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> value) => value is [(byte)'$', not (byte)'-', ..] ? value[(value.IndexOf((byte)'\n') + 1)..^2] : value[1..^2];
+    private static ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> value) =>
+        value is [(byte)'$', not (byte)'-', ..] ? value[(value.IndexOf((byte)'\n') + 1)..^2] : value[1..^2];
 
     private static double NumberOf(ReadOnlyMemory<byte> value) => Utf8Parser.TryParse(TextOf(value.Span), out double number, out _) ? number : 0;
 

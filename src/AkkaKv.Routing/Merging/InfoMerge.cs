@@ -5,7 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Merging;
 
-/// <summary>Merges the INFO replies of several masters: the first reply, with additive fields summed over all. Clients of the router read it as a single server's INFO, mostly for totals.</summary>
+/// <summary>
+/// Merges the INFO replies of several masters: the first reply, with additive fields summed over all. Clients of the router read it as a single server's INFO,
+/// mostly for totals.
+/// </summary>
 internal static class InfoMerge
 {
     /// <summary>The suffix of a field that shows another field's size in human-readable form.</summary>
@@ -15,10 +18,14 @@ internal static class InfoMerge
     private const string Module = "module";
 
     private static readonly FrozenSet<string> Summed = (
-        "used_memory used_memory_rss used_memory_dataset used_memory_overhead total_commands_processed instantaneous_ops_per_sec total_net_input_bytes total_net_output_bytes "
-        + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies rdb_changes_since_last_save maxmemory "
-        + "used_memory_peak connected_clients blocked_clients clients_in_timeout_table total_watched_keys total_blocking_keys total_blocking_keys_on_nokey expired_subkeys expired_fields "
-        + "acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key acl_access_denied_channel acl_access_denied_db acl_access_denied_tls_cert").Split(' ').ToFrozenSet(StringComparer.Ordinal);
+        "used_memory used_memory_rss used_memory_dataset used_memory_overhead total_commands_processed instantaneous_ops_per_sec total_net_input_bytes "
+            + "total_net_output_bytes "
+        + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies "
+        + "rdb_changes_since_last_save maxmemory "
+        + "used_memory_peak connected_clients blocked_clients clients_in_timeout_table total_watched_keys total_blocking_keys total_blocking_keys_on_nokey "
+        + "expired_subkeys expired_fields "
+        + "acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key acl_access_denied_channel acl_access_denied_db acl_access_denied_tls_cert")
+            .Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
     public static string Of(IReadOnlyList<string> texts)
     {
@@ -55,7 +62,8 @@ internal static class InfoMerge
         return text.ToString();
     }
 
-    private static Dictionary<string, string> Fields(string text) => text.Split("\r\n").Where(line => line.Contains(':')).DistinctBy(line => line[..line.IndexOf(':')])
+    private static Dictionary<string, string> Fields(string text) =>
+        text.Split("\r\n").Where(line => line.Contains(':')).DistinctBy(line => line[..line.IndexOf(':')])
         .ToDictionary(line => line[..line.IndexOf(':')], line => line[(line.IndexOf(':') + 1)..], StringComparer.Ordinal);
 
     private static bool IsDatabase(string name) => IsNumbered(name, "db");
@@ -80,7 +88,8 @@ internal static class InfoMerge
     /// <summary>Merges lines like <c>db0:keys=3,expires=1,avg_ttl=70</c>. Counts are summed, and <c>avg_ttl</c> is the mean over all expiring keys.</summary>
     private static void WriteDatabases(IReadOnlyList<Dictionary<string, string>> fields, StringBuilder text)
     {
-        foreach (var database in fields.SelectMany(one => one.Keys).Where(IsDatabase).Distinct().OrderBy(name => int.Parse(name.AsSpan(2), CultureInfo.InvariantCulture)))
+        foreach (var database in fields.SelectMany(one => one.Keys).Where(IsDatabase).Distinct()
+            .OrderBy(name => int.Parse(name.AsSpan(2), CultureInfo.InvariantCulture)))
         {
             var sums = new Dictionary<string, long>(StringComparer.Ordinal);
             foreach (var facts in fields.Where(one => one.ContainsKey(database)).Select(one => Facts(one[database])))
@@ -96,7 +105,8 @@ internal static class InfoMerge
                 sums["avg_ttl"] /= Math.Max(1, sums.GetValueOrDefault("expires"));
             }
 
-            text.Append(database).Append(':').AppendJoin(',', sums.Select(sum => string.Create(CultureInfo.InvariantCulture, $"{sum.Key}={sum.Value}"))).Append("\r\n");
+            text.Append(database).Append(':').AppendJoin(',', sums.Select(sum => string.Create(CultureInfo.InvariantCulture, $"{sum.Key}={sum.Value}")))
+                .Append("\r\n");
         }
     }
 

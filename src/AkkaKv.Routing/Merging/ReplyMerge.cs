@@ -62,11 +62,13 @@ internal static class ReplyMerge
                 IndexInfoMerge.Write(replies, output);
                 break;
             case (MergeBy.Values, '*'):
-                WriteArray([.. parts.SelectMany(part => part.Details!.KeyIndexes!.Zip(Slices(part.Reply))).OrderBy(value => value.First).Select(value => value.Second)], output);
+                WriteArray([.. parts.SelectMany(part => part.Details!.KeyIndexes!.Zip(Slices(part.Reply))).OrderBy(value => value.First)
+                    .Select(value => value.Second)], output);
                 break;
             case (MergeBy.SlowLog, '*'):
                 var count = arguments.Count > 2 && DecimalNumber.TryParse(arguments[2], out long asked) ? asked : SlowLogDefault;
-                WriteArray([.. replies.SelectMany(Slices).OrderByDescending(TimeOfSlowEntry).Take(count is < 0 or > int.MaxValue ? int.MaxValue : (int)count)], output);
+                WriteArray([.. replies.SelectMany(Slices).OrderByDescending(TimeOfSlowEntry).Take(count is < 0 or > int.MaxValue ? int.MaxValue : (int)count)],
+                    output);
                 break;
             case (MergeBy.AnyValue, _):
                 var values = replies.FindAll(reply => reply.Span is not ([(byte)'_', ..] or [_, (byte)'-', ..]));
@@ -74,7 +76,8 @@ internal static class ReplyMerge
                 break;
             case (MergeBy.Info, '$' or '='):
                 var missing = shardCount - parts.Count(part => part.Lane?.Shard.HasSlots != false);
-                WriteText(replies[0], InfoMerge.Of(replies.ConvertAll(ReadText)) + (missing > 0 ? $"\r\n# Router\r\nshards_missing:{missing}\r\n" : ""), output);
+                WriteText(
+                    replies[0], InfoMerge.Of(replies.ConvertAll(ReadText)) + (missing > 0 ? $"\r\n# Router\r\nshards_missing:{missing}\r\n" : ""), output);
                 break;
             case (MergeBy.Clients, '$' or '='):
                 WriteText(replies[0], ListClients(replies), output);
@@ -100,7 +103,8 @@ internal static class ReplyMerge
     }
 
     /// <summary>The elements of an array or a set, or the keys and values of a map.</summary>
-    public static List<ReadOnlyMemory<byte>> Slices(ByteBuffer reply) => Elements(reply.Span).ConvertAll(range => (ReadOnlyMemory<byte>)reply.Array.AsMemory(range));
+    public static List<ReadOnlyMemory<byte>> Slices(ByteBuffer reply) =>
+        Elements(reply.Span).ConvertAll(range => (ReadOnlyMemory<byte>)reply.Array.AsMemory(range));
 
     /// <summary>An error's text without the sentence that nothing was executed.</summary>
     public static string ReasonOf(ReadOnlySpan<byte> error) => Encoding.UTF8.GetString(error[1..]).Split(ReasonEnds, StringSplitOptions.None)[0];
@@ -120,14 +124,16 @@ internal static class ReplyMerge
             return replies.Find(IsError)!.Span;
         }
 
-        return Encoding.UTF8.GetBytes($"-UNKNOWNOUTCOME The command may have taken effect at some shards, but one refused its part: {ReasonOf(refusal.Span)}\r\n");
+        return Encoding.UTF8.GetBytes(
+            $"-UNKNOWNOUTCOME The command may have taken effect at some shards, but one refused its part: {ReasonOf(refusal.Span)}\r\n");
     }
 
     private static long ReadInteger(ReadOnlySpan<byte> reply) => Utf8Parser.TryParse(reply[1..], out long number, out _) ? number : 0;
 
     private static long TimeOfSlowEntry(ReadOnlyMemory<byte> entry) => Elements(entry.Span) is [_, var time, ..] ? ReadInteger(entry.Span[time]) : 0;
 
-    private static void WriteHeader(ByteBuffer output, char type, long number) => output.Write(Encoding.ASCII.GetBytes($"{type}{RouterRequestBuilder.Number(number)}\r\n"));
+    private static void WriteHeader(ByteBuffer output, char type, long number) =>
+        output.Write(Encoding.ASCII.GetBytes($"{type}{RouterRequestBuilder.Number(number)}\r\n"));
 
     private static void WriteArray(List<ReadOnlyMemory<byte>> elements, ByteBuffer output)
     {
@@ -138,7 +144,8 @@ internal static class ReplyMerge
     /// <summary>A client that finds no index in FT._LIST creates it, which completes an FT.CREATE that has reached only some shards.</summary>
     private static void WriteCommonElements(List<ByteBuffer> replies, ByteBuffer output)
     {
-        var common = replies.Select(reply => Slices(reply).Select(element => Encoding.Latin1.GetString(element.Span))).Aggregate((all, next) => [.. all.Intersect(next)]).ToList();
+        var common = replies.Select(reply => Slices(reply).Select(element => Encoding.Latin1.GetString(element.Span)))
+            .Aggregate((all, next) => [.. all.Intersect(next)]).ToList();
         WriteHeader(output, (char)replies[0].Span[0], common.Count);
         common.ForEach(element => output.Write(Encoding.Latin1.GetBytes(element)));
     }
@@ -157,13 +164,15 @@ internal static class ReplyMerge
     private static string ListClients(List<ByteBuffer> replies) => string.Concat(replies
         .SelectMany(reply => ReadText(reply).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         .Select(line => (Line: line, Fields: line.Split(' ')))
-        .OrderByDescending(client => Array.Find(client.Fields, field => field.StartsWith("flags=", StringComparison.Ordinal))?.Contains('b', StringComparison.Ordinal))
+        .OrderByDescending(client =>
+            Array.Find(client.Fields, field => field.StartsWith("flags=", StringComparison.Ordinal))?.Contains('b', StringComparison.Ordinal))
         .DistinctBy(client => string.Join(' ', client.Fields.Take(3)))
         .OrderBy(client => client.Fields[0].Length).ThenBy(client => client.Fields[0], StringComparer.Ordinal)
         .Select(client => client.Line + "\n"));
 
     /// <summary>A RESP3 verbatim string starts with <c>txt:</c>.</summary>
-    private static string ReadText(ByteBuffer reply) => Encoding.Latin1.GetString(reply.Span[(reply.Span.IndexOf((byte)'\n') + (reply.Span[0] == '=' ? 5 : 1))..^2]);
+    private static string ReadText(ByteBuffer reply) =>
+        Encoding.Latin1.GetString(reply.Span[(reply.Span.IndexOf((byte)'\n') + (reply.Span[0] == '=' ? 5 : 1))..^2]);
 
     private static void WriteText(ByteBuffer model, string text, ByteBuffer output)
     {

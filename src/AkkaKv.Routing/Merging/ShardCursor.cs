@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Merging;
 
-/// <summary>The cursor of a SCAN over all shards in turn: one shard's cursor, with the shard's index in the lower bits. It is a plain number that stays valid across a failover, because all nodes of a shard have the same cursors.</summary>
+/// <summary>
+/// The cursor of a SCAN over all shards in turn: one shard's cursor, with the shard's index in the lower bits. It is a plain number that stays valid across a
+/// failover, because all nodes of a shard have the same cursors.
+/// </summary>
 /// <param name="Shard">The shard's index in the slot map.</param>
 /// <param name="Era">Identifies the slot map version with which the scan of the first shard started.</param>
 /// <param name="Position">The shard's own cursor.</param>
@@ -26,7 +29,10 @@ internal readonly record struct ShardCursor(int Shard, int Era, ulong Position)
         return isNumber && cursor.Shard < map.Shards.Count;
     }
 
-    /// <summary>The cursor for the next shard with slots; null when the scan is complete. If the slot map has changed, keys may have moved to a shard that was already scanned, so all shards are scanned again: SCAN may return a key twice, but never misses one that existed throughout.</summary>
+    /// <summary>
+    /// The cursor for the next shard with slots; null when the scan is complete. If the slot map has changed, keys may have moved to a shard that was already
+    /// scanned, so all shards are scanned again: SCAN may return a key twice, but never misses one that existed throughout.
+    /// </summary>
     public ShardCursor? NextShard(SlotMap map)
     {
         for (var shard = Shard + 1; shard < map.Shards.Count; shard++)

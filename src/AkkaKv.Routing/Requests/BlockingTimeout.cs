@@ -38,7 +38,9 @@ internal static class BlockingTimeout
         var arguments = new byte[request.Count][];
         for (var i = 0; i < arguments.Length; i++)
         {
-            arguments[i] = i == position ? Encoding.ASCII.GetBytes(((decimal)Math.Max(leftMs, LeftMinMs) / unitMs).ToString(CultureInfo.InvariantCulture)) : request[i].ToArray();
+            arguments[i] = i == position
+                ? Encoding.ASCII.GetBytes(((decimal)Math.Max(leftMs, LeftMinMs) / unitMs).ToString(CultureInfo.InvariantCulture))
+                : request[i].ToArray();
         }
 
         return new OwnedArguments(arguments);

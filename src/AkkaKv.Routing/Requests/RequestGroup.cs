@@ -2,7 +2,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Requests;
 
-/// <summary>In a cluster without slots, the plain requests at the start of a pipeline become one <see cref="Request"/>, so the router routes them once. A group stays intact only if it goes on a shared connection and its replies arrive together, at the head of the queue and without an error. Otherwise <see cref="Clients.RequestQueue.Split"/> splits it into single requests.</summary>
+/// <summary>
+/// In a cluster without slots, the plain requests at the start of a pipeline become one <see cref="Request"/>, so the router routes them once. A group stays
+/// intact only if it goes on a shared connection and its replies arrive together, at the head of the queue and without an error. Otherwise
+/// <see cref="Clients.RequestQueue.Split"/> splits it into single requests.
+/// </summary>
 /// <param name="Count">How many requests it has.</param>
 /// <param name="Length">Their bytes.</param>
 /// <param name="Command">The command by which it is routed: a write, if it has one.</param>
@@ -21,7 +25,8 @@ internal readonly record struct RequestGroup(int Count, int Length, RoutedComman
         input = input[..Math.Min(input.Length, BytesMax)];
         var (count, length, leading, last) = (0, 0, RoutedCommand.Unknown, RoutedCommand.Unknown);
         ReadOnlySpan<byte> lastName = default;
-        while (count < CountMax && ShortFrameScanner.FindRequestEnd(input, length, out var name, out var argumentCount) is var end and not ShortFrameScanner.Unknown)
+        while (count < CountMax
+            && ShortFrameScanner.FindRequestEnd(input, length, out var name, out var argumentCount) is var end and not ShortFrameScanner.Unknown)
         {
             // A lone request cannot form a group; stop before its command is looked up twice.
             if (count == 0 && end == input.Length)

@@ -17,7 +17,8 @@ internal sealed class RoutedCommand
         Action = Rule.Action;
         MayBlock = row.Has(CommandFlags.Blocking) || Rule.To == RouteTo.WrittenShards;
         var reportsOnly = Rule.To == RouteTo.Router || (Rule.To == RouteTo.AllShards && !Rule.Changes) || Rule.Merge == MergeBy.Clients || Name == "config|get";
-        MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) || (row.Has(CommandFlags.Admin) && !reportsOnly);
+        MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript)
+            || (row.Has(CommandFlags.Admin) && !reportsOnly);
 
         // MIGRATE waits for another server, and a long script must not hold up the BUSY errors for other clients, so neither shares a connection.
         IsPlain = Rule.To is RouteTo.Keys or RouteTo.SplitKeys
@@ -30,7 +31,10 @@ internal sealed class RoutedCommand
 
     private RoutedCommand() => (Name, Rule, MayWrite, IsAllowedWhenSubscribed) = ("", new RoutingRule(RouteTo.AnyShard), true, true);
 
-    /// <summary>A command that is not in the table, or has the wrong number of arguments. Any master can produce the error, and a master with modules or renamed commands may know the command.</summary>
+    /// <summary>
+    /// A command that is not in the table, or has the wrong number of arguments. Any master can produce the error, and a master with modules or renamed
+    /// commands may know the command.
+    /// </summary>
     public static RoutedCommand Unknown { get; } = new();
 
     /// <summary>Null for <see cref="Unknown"/>.</summary>
@@ -62,7 +66,8 @@ internal sealed class RoutedCommand
     public bool ChangesState => Action is RouterAction.Login or RouterAction.Remember or RouterAction.Subscription or RouterAction.Reset;
 
     /// <summary>Looks a command up by name. Returns <see cref="Unknown"/> also for a command with subcommands.</summary>
-    public static RoutedCommand OfName(ReadOnlySpan<byte> name) => CommandTable.Default.Find(name) is { IsServed: true, Subcommands.Count: 0 } row ? ById[row.Id] : Unknown;
+    public static RoutedCommand OfName(ReadOnlySpan<byte> name) =>
+        CommandTable.Default.Find(name) is { IsServed: true, Subcommands.Count: 0 } row ? ById[row.Id] : Unknown;
 
     public static RoutedCommand Of(in Arguments request)
     {

@@ -22,7 +22,8 @@ internal static class RouterRequestBuilder
 
     public static string Text(this in Arguments request, int index) => Encoding.Latin1.GetString(request[index]);
 
-    public static bool Is(this in Arguments request, int index, ReadOnlySpan<byte> word) => index < request.Count && Ascii.EqualsIgnoreCase(request[index], word);
+    public static bool Is(this in Arguments request, int index, ReadOnlySpan<byte> word) =>
+        index < request.Count && Ascii.EqualsIgnoreCase(request[index], word);
 
     public static List<byte[]> ToList(this in Arguments request)
     {

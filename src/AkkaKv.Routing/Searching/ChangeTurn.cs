@@ -31,7 +31,8 @@ internal sealed class ChangeTurn(RoutedClient client)
         LeaveIfDone();
         if (_node is null)
         {
-            (_node, _request, _generation, _joinedAtMs) = (Line.Join(new DefinitionChangeQueue.Place(client, isFlush)), request, request.Generation, Loop.NowMs);
+            (_node, _request, _generation, _joinedAtMs) = (Line.Join(new DefinitionChangeQueue.Place(client, isFlush)), request,
+                request.Generation, Loop.NowMs);
         }
 
         if (Line.HasTurn(_node))

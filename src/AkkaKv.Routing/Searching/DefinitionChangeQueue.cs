@@ -3,7 +3,9 @@ using AkkaKv.Routing.Clients;
 namespace AkkaKv.Routing.Searching;
 
 /// <summary>The clients of all loops that want to change definitions, in the order in which all shards get their changes. Safe from any thread.</summary>
-/// <remarks>FLUSHALL and FLUSHDB drop the indexes, so they stand in line too. Their order among themselves does not matter, so they never wait for each other.</remarks>
+/// <remarks>
+/// FLUSHALL and FLUSHDB drop the indexes, so they stand in line too. Their order among themselves does not matter, so they never wait for each other.
+/// </remarks>
 internal sealed class DefinitionChangeQueue
 {
     private readonly Lock _gate = new();

@@ -6,7 +6,9 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>Runs FT.SEARCH or FT.AGGREGATE over all shards. The router parses neither the query nor the partial results; it only checks that they are consistent.</summary>
+/// <summary>
+/// Runs FT.SEARCH or FT.AGGREGATE over all shards. The router parses neither the query nor the partial results; it only checks that they are consistent.
+/// </summary>
 /// <remarks>
 /// <code>
 /// BEGIN at all ──► SCORE at all ──► MERGE at one ──► the reply
@@ -77,7 +79,8 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : M
     private static bool IsError(Request part) => RouterErrors.IsError(part.Reply.Span);
 
     /// <summary>Whether a master's error is transient. The router's own errors are not retried, because it has already waited.</summary>
-    private static bool MayPass(Request part) => part.Lane is not null && (part.Reply.Span.StartsWith("-TRYAGAIN "u8) || RouterErrors.HidesReply(part.Reply.Span));
+    private static bool MayPass(Request part) =>
+        part.Lane is not null && (part.Reply.Span.StartsWith("-TRYAGAIN "u8) || RouterErrors.HidesReply(part.Reply.Span));
 
     private void OnReplies(List<ShardQueryReply> replies)
     {
@@ -85,7 +88,8 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : M
         if (replies.FindIndex(reply => reply.Fingerprint != first.Fingerprint) is >= 0 and var other)
         {
             var lacking = replies.FindIndex(reply => reply.Fingerprint.Length == 0);
-            RepeatOrFail(DisagreementMs, lacking >= 0 ? SearchErrors.IndexMissing(Asked[lacking].Name) : SearchErrors.DefinitionsDiffer(Asked[0].Name, Asked[other].Name));
+            RepeatOrFail(DisagreementMs,
+                lacking >= 0 ? SearchErrors.IndexMissing(Asked[lacking].Name) : SearchErrors.DefinitionsDiffer(Asked[0].Name, Asked[other].Name));
         }
         else if (replies.Find(reply => reply.IsError) is { } failed)
         {
@@ -99,7 +103,8 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : M
         {
             RepeatOrFail(RetryTimeoutMs, SearchErrors.NotCovered);
         }
-        else if (replies.Sum(reply => (long)reply.Payload.Length) + (2L * Request.Bytes.Length) + HeadBytesMax > Math.Min(PartsBytesMax, Client.Loop.Settings.InputBytesMax))
+        else if (replies.Sum(reply => (long)reply.Payload.Length) + (2L * Request.Bytes.Length) + HeadBytesMax > Math.Min(
+            PartsBytesMax, Client.Loop.Settings.InputBytesMax))
         {
             Client.Replies.Fail(Request, SearchErrors.PartsTooLarge);
         }
@@ -131,7 +136,8 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : M
     private void Write(RoutedShard shard)
     {
         var (output, arguments) = (AddPart(shard), Client.Loop.Requests.Parse(Request));
-        var head = RouterRequestBuilder.Of(arguments.Text(0), arguments.Text(1), ShardQueryProtocol.Marker, _stage, _fingerprint, RouterRequestBuilder.Number(_inputs.Count)).View;
+        var head = RouterRequestBuilder.Of(arguments.Text(0), arguments.Text(1), ShardQueryProtocol.Marker, _stage, _fingerprint,
+            RouterRequestBuilder.Number(_inputs.Count)).View;
         RequestWriter.WriteHeader(output, head.Count + _inputs.Count + arguments.Count);
         WriteAll(output, head);
         _inputs.ForEach(input => output.Write(input.Payload.Span));

@@ -10,12 +10,14 @@ namespace AkkaKv.Routing.Searching;
 /// <summary>FT.CREATE, FT.ALTER, FT.DROPINDEX or a change of an alias, at the first shard and then at all others.</summary>
 /// <remarks>
 /// <para>
-/// A master answers three values: the slots that it owns, whether the change was in effect already, and its usual reply. The client gets an error such as "Index already exists" only if no
-/// shard has changed. So the command can be repeated until all shards agree, and the router does that itself after a failover.
+/// A master answers three values: the slots that it owns, whether the change was in effect already, and its usual reply. The client gets an error such as
+/// "Index already exists" only if no shard has changed. So the command can be repeated until all shards agree, and the router does that itself after a
+/// failover.
 /// </para>
 /// <para>
-/// A router makes one change at a time; see <see cref="DefinitionChangeQueue"/>. The first shard decides between routers that create different indexes of one name at the same time.
-/// The change is complete when the owner of every slot has made it: a shard that gets its first slots later gets the definitions with them.
+/// A router makes one change at a time; see <see cref="DefinitionChangeQueue"/>. The first shard decides between routers that create different indexes of one
+/// name at the same time. The change is complete when the owner of every slot has made it: a shard that gets its first slots later gets the definitions with
+/// them.
 /// </para>
 /// </remarks>
 internal sealed class IndexDefinitionChange(RoutedClient client, Request request) : MultiRoundRequest(client, request)
@@ -36,7 +38,8 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
     private bool _isRejected;
 
     /// <summary>While a shard is known to be down, the change is not started at any shard.</summary>
-    public override RoutedShard? AwaitedShard => !IsAccepted && !_isInDoubt ? Shards.All.FirstOrDefault(shard => shard is { HasSlots: true, IsUp: false }) : null;
+    public override RoutedShard? AwaitedShard =>
+        !IsAccepted && !_isInDoubt ? Shards.All.FirstOrDefault(shard => shard is { HasSlots: true, IsUp: false }) : null;
 
     private bool IsAccepted => (_success ?? _repetition) is not null;
 
@@ -110,7 +113,8 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
 
     private byte[]? TakeReply(ByteBuffer reply)
     {
-        if (reply.Span[0] != '*' || ReplyMerge.Slices(reply) is not [var owned, var wasInEffect, var usual] || ShardQueryReply.ReadSlots(owned) is not { } slots)
+        if (reply.Span[0] != '*' || ReplyMerge.Slices(reply) is not [var owned, var wasInEffect, var usual]
+            || ShardQueryReply.ReadSlots(owned) is not { } slots)
         {
             return RouterErrors.IsError(reply.Span) ? reply.Span.ToArray() : SearchErrors.NotUnderstood.Reply;
         }

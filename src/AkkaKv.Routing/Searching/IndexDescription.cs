@@ -9,7 +9,9 @@ internal sealed class IndexDescription(RoutedClient client, Request request) : M
 {
     public override void OnAnswered(List<Request> parts)
     {
-        var other = parts.Exists(part => RouterErrors.IsError(part.Reply.Span)) ? -1 : parts.FindIndex(part => !IndexInfoMerge.DefineAlike(parts[0].Reply, part.Reply));
+        var other = parts.Exists(part => RouterErrors.IsError(part.Reply.Span))
+            ? -1
+            : parts.FindIndex(part => !IndexInfoMerge.DefineAlike(parts[0].Reply, part.Reply));
         if (other < 0)
         {
             Client.Forwarder.FanOut.Merge(Request);

@@ -4,7 +4,10 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>A multi-round request to several shards, in which each round depends on the replies to the previous one. It runs alone, so the client has no other request in flight between rounds.</summary>
+/// <summary>
+/// A multi-round request to several shards, in which each round depends on the replies to the previous one. It runs alone, so the client has no other request
+/// in flight between rounds.
+/// </summary>
 internal abstract class MultiRoundRequest(RoutedClient client, Request request)
 {
     /// <summary>Another client's FT.CREATE or FT.ALTER may be on its way to some of the shards.</summary>

@@ -23,7 +23,8 @@ internal sealed record ShardQueryReply(string Fingerprint, string NextStage, Lis
             return null;
         }
 
-        return TextOf(fingerprint) is { } print && TextOf(stage) is { } next && ReadSlots(slots) is { } ranges && payload.Span is [(byte)'-', ..] or [(byte)'$', not (byte)'-', ..]
+        return TextOf(fingerprint) is { } print && TextOf(stage) is { } next && ReadSlots(slots) is { } ranges
+            && payload.Span is [(byte)'-', ..] or [(byte)'$', not (byte)'-', ..]
             ? new ShardQueryReply(print, next, ranges, payload)
             : null;
     }

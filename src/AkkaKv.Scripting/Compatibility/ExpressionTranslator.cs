@@ -1,6 +1,9 @@
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>Translates expressions. The lexer makes numbers floating-point. This class wraps the operands of <c>..</c> in a function that formats numbers as Lua 5.1 does, and renames identifiers that are special only in 5.4.</summary>
+/// <summary>
+/// Translates expressions. The lexer makes numbers floating-point. This class wraps the operands of <c>..</c> in a function that formats numbers as Lua 5.1
+/// does, and renames identifiers that are special only in 5.4.
+/// </summary>
 /// <param name="tokens">The chunk.</param>
 /// <param name="edits">Collects the edits to the chunk.</param>
 /// <param name="functionBody">Translates the parameters and body of a function, given the line of its <c>function</c> keyword.</param>
@@ -124,7 +127,8 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         (TokenKind)'*' or (TokenKind)'/' or (TokenKind)'%' => (7, 7),
         (TokenKind)'^' => (10, 9),
         TokenKind.Concatenation => (5, 4),
-        TokenKind.Equal or TokenKind.NotEqual or TokenKind.LessOrEqual or TokenKind.GreaterOrEqual or (TokenKind)'<' or (TokenKind)'>' => (ComparisonPriority, ComparisonPriority),
+        TokenKind.Equal or TokenKind.NotEqual or TokenKind.LessOrEqual or TokenKind.GreaterOrEqual or (TokenKind)'<' or (TokenKind)'>' =>
+            (ComparisonPriority, ComparisonPriority),
         TokenKind.And => (2, 2),
         TokenKind.Or => (1, 1),
         _ => (0, 0),

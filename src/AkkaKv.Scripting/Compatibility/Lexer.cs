@@ -3,7 +3,10 @@ using System.Text;
 
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>Tokenizes Lua 5.1, with its error messages, and records the edits for Lua 5.4 in <see cref="TextEdits"/>: all numbers become floating-point, and the backslash of an unknown escape is dropped.</summary>
+/// <summary>
+/// Tokenizes Lua 5.1, with its error messages, and records the edits for Lua 5.4 in <see cref="TextEdits"/>: all numbers become floating-point, and the
+/// backslash of an unknown escape is dropped.
+/// </summary>
 internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
 {
     private const int EndMark = -1;
@@ -290,7 +293,9 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
         }
     }
 
-    /// <summary>Skips <c>[==</c>. Returns the number of equals signs if another bracket follows, -1 after a lone bracket, and a lower number otherwise.</summary>
+    /// <summary>
+    /// Skips <c>[==</c>. Returns the number of equals signs if another bracket follows, -1 after a lone bracket, and a lower number otherwise.
+    /// </summary>
     private int LongBracketLevel()
     {
         int start = _position++;

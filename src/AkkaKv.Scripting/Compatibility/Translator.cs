@@ -3,7 +3,11 @@ using System.Text;
 
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>Translates Lua 5.1 into equivalent Lua 5.4. Redis scripts are written for 5.1, which has no integers. So every number becomes floating-point, and operands of <c>..</c> go through a function that formats numbers as 5.1 does. Invalid 5.1 is refused with 5.1's messages. Line numbers are preserved for error messages.</summary>
+/// <summary>
+/// Translates Lua 5.1 into equivalent Lua 5.4. Redis scripts are written for 5.1, which has no integers. So every number becomes floating-point, and operands
+/// of <c>..</c> go through a function that formats numbers as 5.1 does. Invalid 5.1 is refused with 5.1's messages. Line numbers are preserved for error
+/// messages.
+/// </summary>
 /// <remarks>This class handles statements and functions; <see cref="ExpressionTranslator"/> handles expressions.</remarks>
 internal sealed class Translator
 {
@@ -40,7 +44,9 @@ internal sealed class Translator
     /// Translates a chunk. The result is a chunk that is called with the six functions that it needs and returns the translated chunk as a function.
     /// </summary>
     /// <param name="source">The text.</param>
-    /// <param name="mayTakeLong">Whether the chunk has loops, functions, or calls of functions that loop. Without these, it runs each statement at most once.</param>
+    /// <param name="mayTakeLong">
+    /// Whether the chunk has loops, functions, or calls of functions that loop. Without these, it runs each statement at most once.
+    /// </param>
     /// <exception cref="SyntaxException">The source is not valid Lua 5.1.</exception>
     public static byte[] Translate(ReadOnlyMemory<byte> source, out bool mayTakeLong)
     {
@@ -53,7 +59,10 @@ internal sealed class Translator
 
         translator.KeepFrames();
         mayTakeLong = translator._mayTakeLong || Encoding.Latin1.GetString(source.Span).AsSpan().ContainsAny(Repeating);
-        return translator._edits.Apply(source.Span, $"local {ExpressionTranslator.OperandFunction},{ArgumentTable},{Select},{Step},{ExpressionTranslator.LengthFunction},{ExpressionTranslator.CompareFunction}=... return function(...) ", "\nend");
+        return translator._edits.Apply(
+            source.Span,
+            $"local {ExpressionTranslator.OperandFunction},{ArgumentTable},{Select},{Step},{ExpressionTranslator.LengthFunction},"
+                + $"{ExpressionTranslator.CompareFunction}=... return function(...) ", "\nend");
     }
 
     /// <summary>Finds a chunk's references to global variables.</summary>
@@ -339,7 +348,11 @@ internal sealed class Translator
         }
     }
 
-    /// <summary>A tail call removes the caller's frame. In 5.1 the frame stays when a C function is called, and our Lua replacements for those need it to report an error's position. So only calls of the script's own functions remain tail calls, which keeps unbounded tail recursion working. This runs after all assignments have been seen.</summary>
+    /// <summary>
+    /// A tail call removes the caller's frame. In 5.1 the frame stays when a C function is called, and our Lua replacements for those need it to report an
+    /// error's position. So only calls of the script's own functions remain tail calls, which keeps unbounded tail recursion working. This runs after all
+    /// assignments have been seen.
+    /// </summary>
     private void KeepFrames()
     {
         foreach ((int start, int end, Variable? callee) in _returnedCalls)

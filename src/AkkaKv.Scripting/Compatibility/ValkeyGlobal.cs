@@ -15,7 +15,8 @@ public static class ValkeyGlobal
         ReadOnlyMemory<byte> code = library.AsMemory(firstLineEnd);
         try
         {
-            return Translator.FindGlobals(code).Any(name => code.Span[name.Start..name.End].SequenceEqual("server"u8) && !code.Span[..name.Start].EndsWith("redis or "u8));
+            return Translator.FindGlobals(code)
+                .Any(name => code.Span[name.Start..name.End].SequenceEqual("server"u8) && !code.Span[..name.Start].EndsWith("redis or "u8));
         }
         catch (SyntaxException)
         {

@@ -4,8 +4,14 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Scripting.Native;
 
-/// <summary>The allocator of one Lua state. It enforces a limit while a script runs, so that only that script fails with "not enough memory". The limit is off while the script calls managed code, because Lua would raise the error across managed frames.</summary>
-/// <remarks>A script with two calls allocates and frees about twenty small blocks. They come from an arena with a free list per size, which takes a few instructions and stays in the processor's cache. Larger blocks, and those that do not fit the arena, come from the C library.</remarks>
+/// <summary>
+/// The allocator of one Lua state. It enforces a limit while a script runs, so that only that script fails with "not enough memory". The limit is off while the
+/// script calls managed code, because Lua would raise the error across managed frames.
+/// </summary>
+/// <remarks>
+/// A script with two calls allocates and frees about twenty small blocks. They come from an arena with a free list per size, which takes a few instructions and
+/// stays in the processor's cache. Larger blocks, and those that do not fit the arena, come from the C library.
+/// </remarks>
 internal sealed unsafe class LuaAllocator : IDisposable
 {
     private const int ArenaBytes = 1 << 20;

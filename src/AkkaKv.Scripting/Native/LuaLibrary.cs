@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Scripting.Native;
 
-/// <summary>Loads the native Lua 5.4 library. The bundled one needs glibc; where it cannot be loaded, as on Alpine Linux, the system's library is used. Without either, scripts are refused with <see cref="Problem"/> and everything else works.</summary>
+/// <summary>
+/// Loads the native Lua 5.4 library. The bundled one needs glibc; where it cannot be loaded, as on Alpine Linux, the system's library is used. Without either,
+/// scripts are refused with <see cref="Problem"/> and everything else works.
+/// </summary>
 public static class LuaLibrary
 {
     /// <summary>The name by which <see cref="LuaNative"/> imports it.</summary>
@@ -20,7 +23,8 @@ public static class LuaLibrary
     /// <summary>Why scripts cannot run here; null: they can.</summary>
     public static string? Problem => Loaded.Value != 0
         ? null
-        : "ERR Scripts cannot run here, because no library of Lua 5.4 could be loaded; install the system's (lua5.4-libs on Alpine, liblua5.4-0 on Debian) and restart the server";
+        : "ERR Scripts cannot run here, because no library of Lua 5.4 could be loaded; install the system's (lua5.4-libs on Alpine, liblua5.4-0 on Debian) and "
+            + "restart the server";
 
     /// <summary>The library's handle. Read it before any use of <see cref="LuaNative"/>.</summary>
     internal static nint Handle => Loaded.Value;

@@ -3,8 +3,15 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Scripting.Native;
 
-/// <summary>The functions of Lua 5.4's C API that we use, from the library in the KeraLua package. KeraLua's own wrapper allocates strings and delegates where bytes and function pointers suffice.</summary>
-/// <remarks>Lua raises errors by longjmp, which must never cross a managed frame. So managed code called by Lua uses only functions that cannot raise: raw access, no metamethods, no conversions, and no memory limit (<see cref="LuaAllocator"/>). It returns its errors, and the prelude raises them. Functions that neither allocate nor call back skip the GC transition.</remarks>
+/// <summary>
+/// The functions of Lua 5.4's C API that we use, from the library in the KeraLua package. KeraLua's own wrapper allocates strings and delegates where bytes and
+/// function pointers suffice.
+/// </summary>
+/// <remarks>
+/// Lua raises errors by longjmp, which must never cross a managed frame. So managed code called by Lua uses only functions that cannot raise: raw access, no
+/// metamethods, no conversions, and no memory limit (<see cref="LuaAllocator"/>). It returns its errors, and the prelude raises them. Functions that neither
+/// allocate nor call back skip the GC transition.
+/// </remarks>
 internal static unsafe partial class LuaNative
 {
     public const int MultipleResults = -1;

@@ -1,6 +1,9 @@
 namespace AkkaKv.Scripting.Runtime;
 
-/// <summary>The generator for math.random: drand48 with its initial state, so that scripts get the same numbers as in Redis. As in Redis, the sequence continues from script to script.</summary>
+/// <summary>
+/// The generator for math.random: drand48 with its initial state, so that scripts get the same numbers as in Redis. As in Redis, the sequence continues from
+/// script to script.
+/// </summary>
 internal sealed class DeterministicRandom
 {
     private const ulong Mask = (1UL << 48) - 1;

@@ -10,7 +10,10 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Runtime;
 
-/// <summary>The managed functions that Lua calls. None raises a Lua error: an exception is saved and ends the script, and an error is returned for the prelude to raise. Lua's memory limit is off while they run.</summary>
+/// <summary>
+/// The managed functions that Lua calls. None raises a Lua error: an exception is saved and ends the script, and an error is returned for the prelude to raise.
+/// Lua's memory limit is off while they run.
+/// </summary>
 internal static unsafe class HostFunctions
 {
     /// <summary>The hook that Lua calls after a fixed number of instructions.</summary>
@@ -80,7 +83,9 @@ internal static unsafe class HostFunctions
         }
     }
 
-    /// <summary>Like <see cref="Guard"/>, for library functions. Lua gets nil followed by the results, or the message of a <see cref="LuaErrorException"/>.</summary>
+    /// <summary>
+    /// Like <see cref="Guard"/>, for library functions. Lua gets nil followed by the results, or the message of a <see cref="LuaErrorException"/>.
+    /// </summary>
     public static int GuardLibrary(nint state, delegate*<LuaRuntime, nint, int> body)
     {
         LuaRuntime runtime = LuaRuntime.Of(state);
@@ -264,7 +269,10 @@ internal static unsafe class HostFunctions
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int ErrorText(nint state) => Guard(state, &ErrorTextBody);
 
-    /// <summary>The text before the first blank is the error code, even if it contains line ends; a text without a blank gets ERR. A leading '-' is dropped, and so are line ends around the message (luaPushErrorBuff in script_lua.c).</summary>
+    /// <summary>
+    /// The text before the first blank is the error code, even if it contains line ends; a text without a blank gets ERR. A leading '-' is dropped, and so are
+    /// line ends around the message (luaPushErrorBuff in script_lua.c).
+    /// </summary>
     private static int ErrorTextBody(LuaRuntime runtime, nint state)
     {
         string text = TextOf(state, 1);

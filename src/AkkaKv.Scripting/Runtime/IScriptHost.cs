@@ -12,7 +12,8 @@ public interface IScriptHost
     bool ShortestDoubles => false;
 
     /// <summary>
-    /// Runs a command. Returns its reply as it would go over the wire, a refusal as an error reply; valid until the next call. <paramref name="request"/> is not kept.
+    /// Runs a command. Returns its reply as it would go over the wire, a refusal as an error reply; valid until the next call. <paramref name="request"/> is
+    /// not kept.
     /// </summary>
     ReadOnlySpan<byte> Call(in Arguments request);
 

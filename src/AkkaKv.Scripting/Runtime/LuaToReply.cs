@@ -5,8 +5,9 @@ using static AkkaKv.Scripting.Native.LuaNative;
 namespace AkkaKv.Scripting.Runtime;
 
 /// <summary>
-/// Writes a Lua value as a reply, by Redis's rules: numbers lose their fraction, true is 1 and false a null (in RESP3 booleans, if the script speaks it), tables are
-/// arrays up to their first nil, or what their field <c>err</c>, <c>ok</c>, <c>double</c>, <c>map</c>, <c>set</c>, <c>big_number</c> or <c>verbatim_string</c> says.
+/// Writes a Lua value as a reply, by Redis's rules: numbers lose their fraction, true is 1 and false a null (in RESP3 booleans, if the script speaks it),
+/// tables are arrays up to their first nil, or what their field <c>err</c>, <c>ok</c>, <c>double</c>, <c>map</c>, <c>set</c>, <c>big_number</c> or
+/// <c>verbatim_string</c> says.
 /// </summary>
 internal readonly struct LuaToReply(nint state, ReplyWriter reply, int scriptRespVersion)
 {

@@ -6,8 +6,8 @@ using static AkkaKv.Scripting.Native.LuaNative;
 namespace AkkaKv.Scripting.Runtime;
 
 /// <summary>
-/// Pushes a reply as a Lua value, by Redis's rules: integers are numbers, a missing string is false (nil in RESP3), a status is a table with <c>ok</c>, an error one
-/// with <c>err</c>, and the types of RESP3 are tables named after them.
+/// Pushes a reply as a Lua value, by Redis's rules: integers are numbers, a missing string is false (nil in RESP3), a status is a table with <c>ok</c>, an
+/// error one with <c>err</c>, and the types of RESP3 are tables named after them.
 /// </summary>
 internal ref struct ReplyToLua(nint state, ReadOnlySpan<byte> reply)
 {

@@ -7,8 +7,8 @@ namespace AkkaKv.Search.Aggregation;
 
 /// <summary>The open cursors of FT.AGGREGATE on one server. A cursor holds finished rows, so later writes do not change what it returns.</summary>
 /// <remarks>
-/// Ids are below 2^31, as those of Redis are, because Redis.OM keeps them in 32 bits. The lowest 14 bits are a slot of this shard, by which the router finds it.
-/// The others count up from a random start, so an id from before a restart or from another node is unlikely to be that of an open cursor.
+/// Ids are below 2^31, as those of Redis are, because Redis.OM keeps them in 32 bits. The lowest 14 bits are a slot of this shard, by which the router finds
+/// it. The others count up from a random start, so an id from before a restart or from another node is unlikely to be that of an open cursor.
 /// </remarks>
 /// <param name="randomSeed">Must differ between nodes and between starts.</param>
 public sealed class CursorTable(ulong randomSeed)

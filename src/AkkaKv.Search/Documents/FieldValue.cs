@@ -22,7 +22,9 @@ internal enum FieldValueKind : byte
 /// <param name="Kind">Says which of the next two has the value.</param>
 /// <param name="Number">The value of a number.</param>
 /// <param name="Text">The bytes of a text.</param>
-/// <param name="Printed">The text for the reply, if it differs from the value: all matches of a path, or the digits of an integer that a double cannot hold.</param>
+/// <param name="Printed">
+/// The text for the reply, if it differs from the value: all matches of a path, or the digits of an integer that a double cannot hold.
+/// </param>
 internal readonly record struct FieldValue(FieldValueKind Kind, double Number = 0, byte[]? Text = null, byte[]? Printed = null)
 {
     public static FieldValue Of(double number) => new(FieldValueKind.Number, number);

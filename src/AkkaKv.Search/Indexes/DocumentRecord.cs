@@ -33,7 +33,9 @@ internal readonly record struct TermSummary(ulong Hash, int Length, int Frequenc
 /// The forward index of one document: all that was indexed, in one block that never changes. It says which postings to remove after the key has changed,
 /// and a query tests a candidate against it alone.
 /// </summary>
-/// <remarks>The header is followed by the sorted term occurrences, the end offsets of the parts, and the parts' data. <c>default</c> is an empty record.</remarks>
+/// <remarks>
+/// The header is followed by the sorted term occurrences, the end offsets of the parts, and the parts' data. <c>default</c> is an empty record.
+/// </remarks>
 internal readonly unsafe struct DocumentRecord
 {
     private readonly Head* _head;

@@ -12,7 +12,8 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>The documents of an index, by ids from 0.</summary>
 /// <remarks>
 /// A document that is removed while queries run is retired: it keeps its key and id until those queries have ended, and gets the same id if its key comes
-/// back. Retired documents are linked through their rows, so removing one takes no memory. They wait in batches, each for the queries that began before it was closed.
+/// back. Retired documents are linked through their rows, so removing one takes no memory. They wait in batches, each for the queries that began before it was
+/// closed.
 /// </remarks>
 public sealed unsafe class DocumentTable
 {
@@ -60,7 +61,9 @@ public sealed unsafe class DocumentTable
         return !numbers.IsEmpty && !record.HasExpired(field.Number, nowMs);
     }
 
-    /// <summary>The first value of a SORTABLE field of type TEXT, TAG or GEO, in lower case unless it is UNF or CASESENSITIVE. Valid until the next step.</summary>
+    /// <summary>
+    /// The first value of a SORTABLE field of type TEXT, TAG or GEO, in lower case unless it is UNF or CASESENSITIVE. Valid until the next step.
+    /// </summary>
     public bool TryGetSortText(int document, FieldDefinition field, long nowMs, out ReadOnlySpan<byte> text)
     {
         DocumentRecord record = RecordOf(document);
@@ -121,7 +124,9 @@ public sealed unsafe class DocumentTable
         }
     }
 
-    /// <summary>Keeps all ids and keys until <see cref="EndReading"/>, and adds the documents that are written until then to <paramref name="written"/>.</summary>
+    /// <summary>
+    /// Keeps all ids and keys until <see cref="EndReading"/>, and adds the documents that are written until then to <paramref name="written"/>.
+    /// </summary>
     internal LinkedListNode<Reader> BeginReading(DocumentSet written) => _readers.AddLast(new Reader(++_lastReader, written));
 
     /// <summary>Tells the running queries that a document is about to be written.</summary>

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Counts the keys that a field has kept out of the index, and remembers the last one. A failure allocates nothing, because every write may be one.</summary>
+/// <summary>
+/// Counts the keys that a field has kept out of the index, and remembers the last one. A failure allocates nothing, because every write may be one.
+/// </summary>
 internal sealed class IndexingFailures
 {
     /// <summary>A longer reason or key is cut.</summary>

@@ -18,7 +18,10 @@ internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap,
     /// <summary>Null for a field with NOINDEX.</summary>
     public OrderedTree<NumberEntry>? NumbersOf(FieldDefinition field) => _numbers[field.Number];
 
-    /// <summary>Updates the entries in which two records differ; either may be <c>default</c>. Removing a record allocates nothing, and works even if only some of its entries exist.</summary>
+    /// <summary>
+    /// Updates the entries in which two records differ; either may be <c>default</c>. Removing a record allocates nothing, and works even if only some of its
+    /// entries exist.
+    /// </summary>
     public void Replace(int document, DocumentRecord before, DocumentRecord after)
     {
         ReplaceTerms(document, before.Occurrences, after.Occurrences);

@@ -19,7 +19,9 @@ internal enum TermKind : byte
     Missing,
 }
 
-/// <summary>The name of a term: its kind, its field's number (0 for words and stems), and its text. So the tags of a field are neighbours in the order of names.</summary>
+/// <summary>
+/// The name of a term: its kind, its field's number (0 for words and stems), and its text. So the tags of a field are neighbours in the order of names.
+/// </summary>
 internal static class TermName
 {
     public const int HeadLength = 3;

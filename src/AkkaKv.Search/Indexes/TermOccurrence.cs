@@ -1,6 +1,8 @@
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>A term in a document. Those of a word also have the bit number of their text field and their position. They sort by term, then by position.</summary>
+/// <summary>
+/// A term in a document. Those of a word also have the bit number of their text field and their position. They sort by term, then by position.
+/// </summary>
 internal static class TermOccurrence
 {
     public const int PositionMax = (1 << (32 - FieldBits)) - 1;

@@ -6,10 +6,15 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Checks the single values of hashes and JSON documents alike, and puts them into <see cref="Values"/>. After a false, <see cref="Reason"/> says why.</summary>
+/// <summary>
+/// Checks the single values of hashes and JSON documents alike, and puts them into <see cref="Values"/>. After a false, <see cref="Reason"/> says why.
+/// </summary>
 internal sealed class ValueChecker(DocumentValues values)
 {
-    /// <summary>The most bytes that one document may contribute to an index, because a write indexes it synchronously. A string counts <see cref="TermCollector.ValueGap"/> more than its length, which keeps positions below <see cref="TermOccurrence.PositionMax"/>.</summary>
+    /// <summary>
+    /// The most bytes that one document may contribute to an index, because a write indexes it synchronously. A string counts
+    /// <see cref="TermCollector.ValueGap"/> more than its length, which keeps positions below <see cref="TermOccurrence.PositionMax"/>.
+    /// </summary>
     public const int BytesMax = 32_000_000;
 
     private const int PointLengthMax = 128;

@@ -5,7 +5,10 @@ using AkkaKv.Search.Indexes.Structures;
 
 namespace AkkaKv.Search.Matching;
 
-/// <summary>A superset of the documents that match a condition. Each candidate is tested, so a source may include extra, duplicate or stale ids. It only must not miss a document that stays unchanged.</summary>
+/// <summary>
+/// A superset of the documents that match a condition. Each candidate is tested, so a source may include extra, duplicate or stale ids. It only must not miss a
+/// document that stays unchanged.
+/// </summary>
 /// <param name="Count">About how many there are.</param>
 /// <param name="Documents">Ids, with a <see cref="Pause"/> where the source has worked for a step without finding one.</param>
 /// <param name="IsEverything">Whether these are all ids, each once. No write can then make it miss a document.</param>

@@ -63,7 +63,8 @@ public sealed class QueryMatcher : IDisposable
 
     /// <summary>
     /// Gives each visible match once to <paramref name="accept"/>, until that returns false. The document matches at the time of the call. With KNN, those that
-    /// have not changed come by distance and then by key; otherwise there is no order. A caller that needs more than a microsecond reports it by <see cref="Charge"/>.
+    /// have not changed come by distance and then by key; otherwise there is no order. A caller that needs more than a microsecond reports it by
+    /// <see cref="Charge"/>.
     /// </summary>
     public IEnumerable<WorkStep> Run(Func<Match, bool> accept)
     {
@@ -87,7 +88,9 @@ public sealed class QueryMatcher : IDisposable
     /// <summary>Counts the caller's work for a match, so that the step ends sooner.</summary>
     public void Charge(int microseconds) => Meter.Add((long)microseconds * UnitsPerMicrosecond);
 
-    /// <summary>Whether a document, as it is now, is visible and matches the filter. Its score and distances are recomputed. <see cref="Run"/> comes first.</summary>
+    /// <summary>
+    /// Whether a document, as it is now, is visible and matches the filter. Its score and distances are recomputed. <see cref="Run"/> comes first.
+    /// </summary>
     public bool Recheck(int document, out Match match)
     {
         match = default;

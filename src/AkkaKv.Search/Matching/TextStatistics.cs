@@ -8,7 +8,10 @@ using AkkaKv.Search.Queries;
 
 namespace AkkaKv.Search.Matching;
 
-/// <summary>The index-wide inputs of scores: the number of documents, their length, and how many contain each query term. A query keeps the first count that it sees for a term, so that equal documents score alike while the index changes.</summary>
+/// <summary>
+/// The index-wide inputs of scores: the number of documents, their length, and how many contain each query term. A query keeps the first count that it sees for
+/// a term, so that equal documents score alike while the index changes.
+/// </summary>
 /// <remarks>A shard's statistics are two 64-bit sums, and then for each term its documents (32 bits), the length of its name (16 bits) and the name.</remarks>
 public sealed class TextStatistics
 {

@@ -62,7 +62,8 @@ internal sealed class QueryOptionsReader(int defaultDialect)
         string name => throw new SearchException($"No such scorer {name}"),
     };
 
-    private static int ReadDialect(ArgumentCursor cursor) => DecimalNumber.TryParse(cursor.Read("DIALECT"), out long dialect) && dialect is >= 1 and <= DialectMax
+    private static int ReadDialect(ArgumentCursor cursor) =>
+        DecimalNumber.TryParse(cursor.Read("DIALECT"), out long dialect) && dialect is >= 1 and <= DialectMax
         ? (int)dialect
         : throw new SearchException($"DIALECT requires a non negative integer >=1 and <= {DialectMax}");
 

@@ -24,6 +24,8 @@ public enum PatternKind
 
 /// <summary>Selects words or tags.</summary>
 /// <param name="Kind">How it compares.</param>
-/// <param name="Text">In the form in which terms are indexed: without escapes, and in lower case unless the field is case-sensitive. A wildcard keeps its escapes.</param>
+/// <param name="Text">
+/// In the form in which terms are indexed: without escapes, and in lower case unless the field is case-sensitive. A wildcard keeps its escapes.
+/// </param>
 /// <param name="EditsMax">The Levenshtein distance of a fuzzy pattern.</param>
 public sealed record TermPattern(PatternKind Kind, byte[] Text, int EditsMax = 0);

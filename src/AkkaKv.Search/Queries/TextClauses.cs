@@ -127,7 +127,9 @@ internal sealed class TextClauses
     }
 
     private QueryNode Phrase(List<QueryNode> words) =>
-        words.Count > 1 ? new AndNode(words, HasPositions ? 0 : null, IsInOrder: HasPositions) { IsPhrase = true } : words.FirstOrDefault() ?? new NothingNode();
+        words.Count > 1
+            ? new AndNode(words, HasPositions ? 0 : null, IsInOrder: HasPositions) { IsPhrase = true }
+            : words.FirstOrDefault() ?? new NothingNode();
 
     private QueryNode ReadFuzzy(UInt128? fields)
     {

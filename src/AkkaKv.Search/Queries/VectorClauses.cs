@@ -48,7 +48,9 @@ internal sealed class VectorClauses(QueryReader reader)
         "epsilon" when range.Epsilon is not null => throw BadOption(GivenTwice),
         "epsilon" when range.Field.Algorithm == VectorAlgorithm.Hnsw => range with
         {
-            Epsilon = NumberText.TryParse(attribute.Value, out double epsilon) && epsilon is > 0 and <= double.MaxValue ? epsilon : throw BadOption(InvalidValue),
+            Epsilon = NumberText.TryParse(attribute.Value, out double epsilon) && epsilon is > 0 and <= double.MaxValue
+                ? epsilon
+                : throw BadOption(InvalidValue),
         },
         "epsilon" or "ef_runtime" => throw BadOption(InvalidOption),
         "hybrid_policy" or "batch_size" => throw BadOption(NotHybrid),
@@ -67,7 +69,9 @@ internal sealed class VectorClauses(QueryReader reader)
 
         reader.Take();
         QueryToken k = reader.TakeValue();
-        int count = DecimalNumber.TryParse(reader.ValueOf(k), out long given) && given >= 0 ? (int)Math.Min(given, int.MaxValue) : throw reader.InvalidNumber(k);
+        int count = DecimalNumber.TryParse(reader.ValueOf(k), out long given) && given >= 0
+            ? (int)Math.Min(given, int.MaxValue)
+            : throw reader.InvalidNumber(k);
         (VectorField field, byte[] vector) = ReadVector(reader.Take(TokenKind.Field));
 
         string? distanceName = null;

@@ -76,7 +76,8 @@ public static class IndexInfoReply
     ]);
 
     private static Map Describe(FieldDefinition field) =>
-        new([("identifier", field.Identifier), ("attribute", field.Name), ("type", SchemaNames.TypeOf(field)), .. OptionsOf(field)], SchemaNames.FlagsOf(field));
+        new([("identifier", field.Identifier), ("attribute", field.Name), ("type", SchemaNames.TypeOf(field)), .. OptionsOf(field)],
+            SchemaNames.FlagsOf(field));
 
     private static (string, object?)[] OptionsOf(FieldDefinition field) => field switch
     {
@@ -126,7 +127,8 @@ public static class IndexInfoReply
         [("identifier", field.Identifier), ("attribute", field.Name), ("Index Errors", new Map(Errors(figures.Fields.ElementAtOrDefault(field.Number))))]);
 
     private static (string, object?)[] Errors(FieldFailures failures) =>
-        [("indexing failures", failures.Count), ("last indexing error", failures.LastError ?? "N/A"), ("last indexing error key", failures.LastErrorKey ?? "N/A")];
+        [("indexing failures", failures.Count), ("last indexing error", failures.LastError ?? "N/A"),
+            ("last indexing error key", failures.LastErrorKey ?? "N/A")];
 
     private static void WriteValue(ReplyWriter reply, object value)
     {

@@ -4,7 +4,9 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>FILTER, GEOFILTER and INKEYS: conditions that stand among the options and not in the query. KNN chooses among the documents that meet them.</summary>
+/// <summary>
+/// FILTER, GEOFILTER and INKEYS: conditions that stand among the options and not in the query. KNN chooses among the documents that meet them.
+/// </summary>
 internal sealed class SearchFilters(IndexDefinition definition)
 {
     private readonly List<QueryNode> _conditions = [];

@@ -188,7 +188,9 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
         }
     }
 
-    /// <summary>As in Redis, distances come first, then the field that is sorted by, and then the others in the order of RETURN. The first of one name counts.</summary>
+    /// <summary>
+    /// As in Redis, distances come first, then the field that is sorted by, and then the others in the order of RETURN. The first of one name counts.
+    /// </summary>
     private ResultColumn[] ColumnsOf(List<string> distances)
     {
         List<string> leading = _sortName is null ? distances : [.. distances, _sortName];

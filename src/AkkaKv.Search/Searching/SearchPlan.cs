@@ -49,7 +49,10 @@ internal sealed record SearchPlan
     /// <summary>Dialect 3: a JSON path gives all its matches.</summary>
     public required bool PrintsAllMatches { get; init; }
 
-    /// <summary>How many of its best rows a shard must send. Only the merge can tell which of a shard's k nearest are among the global k nearest, so it sends them all unless the result is sorted by distance too.</summary>
+    /// <summary>
+    /// How many of its best rows a shard must send. Only the merge can tell which of a shard's k nearest are among the global k nearest, so it sends them all
+    /// unless the result is sorted by distance too.
+    /// </summary>
     public int RowsOfPart => Count > 0 && Query.Nearest is { } nearest && !IsSortedByNearness ? nearest.Count : Offset + Count;
 
     private bool IsSortedByNearness => SortBy is null ? Scorer == Scorer.None : SortBy.Distance == 0 && !IsDescending;

@@ -146,7 +146,8 @@ internal sealed unsafe class GraphMaintenance
         var count = 0;
         for (var index = 0; index < _candidateCount && count < VectorCopies.LinkedMax; index++)
         {
-            if (GraphCandidate.DistanceOf(_candidates[index]) == distance && _graph->VectorOf(_graph->Nodes[GraphCandidate.IdOf(_candidates[index])]).SequenceEqual(_graph->VectorOf(Node)))
+            if (GraphCandidate.DistanceOf(_candidates[index]) == distance && _graph->VectorOf(_graph->Nodes[GraphCandidate.IdOf(_candidates[index])])
+                .SequenceEqual(_graph->VectorOf(Node)))
             {
                 count++;
             }

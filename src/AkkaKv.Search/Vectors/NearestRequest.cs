@@ -10,6 +10,8 @@ internal readonly record struct VectorHit(int Document, double Distance);
 /// <param name="IsExact">The graph is not used.</param>
 internal sealed record NearestRequest(int Count, Comparison<int> TieOrder, int? EfRuntime = null, bool IsExact = false)
 {
-    /// <summary>The documents that were written since the search began, if the caller knows them. A walk misses a vector that is replaced ahead of it.</summary>
+    /// <summary>
+    /// The documents that were written since the search began, if the caller knows them. A walk misses a vector that is replaced ahead of it.
+    /// </summary>
     public IEnumerable<int>? Written { get; init; }
 }

@@ -23,7 +23,8 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
             yield break;
         }
 
-        // Documents that are removed after they were found leave gaps. Then the search is repeated with more spare hits, until those cover the gaps or all documents.
+        // Documents that are removed after they were found leave gaps. Then the search is repeated with more spare hits, until those cover the gaps or all
+        // documents.
         for (long wanted = request.Count; ; wanted = (2 * wanted) + 16)
         {
             var changes = _index.Changes;

@@ -18,7 +18,9 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
 
     /// <summary>The node with a number, or null.</summary>
     public GraphNode* this[int number] =>
-        (uint)number >> PageBits < (uint)_pageCount && _pages[number >> PageBits].Slots != null ? _pages[number >> PageBits].Slots[number & (PageSlots - 1)] : null;
+        (uint)number >> PageBits < (uint)_pageCount && _pages[number >> PageBits].Slots != null
+            ? _pages[number >> PageBits].Slots[number & (PageSlots - 1)]
+            : null;
 
     /// <summary>Takes the memory for a number, so that <see cref="Put"/> cannot fail until a number is cleared.</summary>
     public void Reserve(int number)

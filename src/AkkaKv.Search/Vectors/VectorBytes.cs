@@ -9,7 +9,9 @@ namespace AkkaKv.Search.Vectors;
 /// <summary>The forms of a field's vectors: as a hash or a query has them, as a JSON array, and as the index stores them.</summary>
 internal static class VectorBytes
 {
-    /// <summary>Writes the <see cref="VectorField.VectorBytes"/> of a JSON value. False if it is not an array of as many numbers as the field has dimensions.</summary>
+    /// <summary>
+    /// Writes the <see cref="VectorField.VectorBytes"/> of a JSON value. False if it is not an array of as many numbers as the field has dimensions.
+    /// </summary>
     public static bool FromJson(JsonValue array, VectorField field, Span<byte> vector) => array.Kind == JsonKind.Array && field.Type switch
     {
         VectorType.Float32 => TryCopy(array, MemoryMarshal.Cast<byte, float>(vector)[..field.Dimensions]),
@@ -67,7 +69,9 @@ internal static class VectorBytes
         return count == components.Length;
     }
 
-    /// <summary>The length is rounded to <typeparamref name="TLength"/> before the division, which shows in the distances of Redis. A vector of zeros stays as it is.</summary>
+    /// <summary>
+    /// The length is rounded to <typeparamref name="TLength"/> before the division, which shows in the distances of Redis. A vector of zeros stays as it is.
+    /// </summary>
     private static void Normalize<T, TLength>(Span<T> components)
         where T : INumber<T>
         where TLength : INumber<TLength>

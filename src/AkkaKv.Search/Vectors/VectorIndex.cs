@@ -9,8 +9,8 @@ namespace AkkaKv.Search.Vectors;
 /// </summary>
 /// <remarks>
 /// A write never touches the graph of an HNSW field, because a link or a removal takes up to a millisecond. A new vector waits in the backlog, which searches
-/// compare one by one, and a removed one stays in the graph without a document. <see cref="LinkSome"/> catches up. Writers are not slowed down if it falls behind:
-/// the backlog takes no more memory than the graph would, and at worst a search costs what it costs in a FLAT field.
+/// compare one by one, and a removed one stays in the graph without a document. <see cref="LinkSome"/> catches up. Writers are not slowed down if it falls
+/// behind: the backlog takes no more memory than the graph would, and at worst a search costs what it costs in a FLAT field.
 /// </remarks>
 internal sealed unsafe class VectorIndex
 {
@@ -80,12 +80,14 @@ internal sealed unsafe class VectorIndex
     public GraphNode* NodeOf(int document) => _byDocument[document];
 
     /// <summary>
-    /// The document at a position among the unlinked ones; negative if there is none. While the index changes, a vector only moves to a lower position or into the
-    /// graph, so a search that goes from <see cref="UnlinkedCount"/> down to 0 and then into the graph misses none.
+    /// The document at a position among the unlinked ones; negative if there is none. While the index changes, a vector only moves to a lower position or into
+    /// the graph, so a search that goes from <see cref="UnlinkedCount"/> down to 0 and then into the graph misses none.
     /// </summary>
     public int UnlinkedAt(int position) => position == 0 ? LinkingDocument : position <= _backlog.Count ? DocumentOf(_backlog[position - 1]) : -1;
 
-    /// <summary>Gives a document a vector of <see cref="VectorField.VectorBytes"/>. If it has this vector already, or memory runs out, nothing changes.</summary>
+    /// <summary>
+    /// Gives a document a vector of <see cref="VectorField.VectorBytes"/>. If it has this vector already, or memory runs out, nothing changes.
+    /// </summary>
     public void Set(int document, ReadOnlySpan<byte> vector)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(document);
@@ -174,7 +176,9 @@ internal sealed unsafe class VectorIndex
         return true;
     }
 
-    /// <summary>Whether comparing with this many filtered documents is cheaper than a graph search, which must visit more nodes the fewer pass the filter.</summary>
+    /// <summary>
+    /// Whether comparing with this many filtered documents is cheaper than a graph search, which must visit more nodes the fewer pass the filter.
+    /// </summary>
     public bool PrefersCandidates(long candidates, NearestRequest request)
     {
         const double comparisonsPerKeptNode = 16;

@@ -4,8 +4,8 @@ using AkkaKv.Search.Execution;
 namespace AkkaKv.Search.Vectors;
 
 /// <summary>
-/// A vector to search an index with. The index may change between the steps of a search. No search returns a document twice, and an exact one misses no document
-/// that stays as it is. A filter and a receiver of hits must not change the index; the receiver ends the search by returning false.
+/// A vector to search an index with. The index may change between the steps of a search. No search returns a document twice, and an exact one misses no
+/// document that stays as it is. A filter and a receiver of hits must not change the index; the receiver ends the search by returning false.
 /// </summary>
 internal sealed unsafe class VectorQuery
 {
@@ -70,8 +70,8 @@ internal sealed unsafe class VectorQuery
     }
 
     /// <summary>
-    /// Walks through the graph. Afterwards the walk has <paramref name="ef"/> nodes, or else all documents must be compared: the graph did not lead to enough of
-    /// them, or the walk has given up because few nodes pass its filter or many are in its range.
+    /// Walks through the graph. Afterwards the walk has <paramref name="ef"/> nodes, or else all documents must be compared: the graph did not lead to enough
+    /// of them, or the walk has given up because few nodes pass its filter or many are in its range.
     /// </summary>
     public IEnumerable<WorkStep> Walk(GraphWalk walk, int ef, float radius, INodeLabels labels)
     {

@@ -1,7 +1,14 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The adaptive down timeout: down-after-milliseconds while replies are prompt, and longer while they are usually late because of overload or packet loss. Otherwise a live master would be replaced repeatedly, which costs more than detecting a frozen one later. A dead process is detected by other evidence, without this timeout.</summary>
-/// <remarks>Mean latency is useless here: nearly all replies are prompt, and a few take a thousand times as long. So the worst delay of each second is recorded, and the usual delay is the one reached in several seconds of the last minute. A single pause of one process does not raise it.</remarks>
+/// <summary>
+/// The adaptive down timeout: down-after-milliseconds while replies are prompt, and longer while they are usually late because of overload or packet loss.
+/// Otherwise a live master would be replaced repeatedly, which costs more than detecting a frozen one later. A dead process is detected by other evidence,
+/// without this timeout.
+/// </summary>
+/// <remarks>
+/// Mean latency is useless here: nearly all replies are prompt, and a few take a thousand times as long. So the worst delay of each second is recorded, and the
+/// usual delay is the one reached in several seconds of the last minute. A single pause of one process does not raise it.
+/// </remarks>
 internal sealed class AdaptiveDownTimeout(MonitorState monitor)
 {
     /// <summary>The timeout is this multiple of the usual delay.</summary>

@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The host's clock, minus backward jumps and the time in which this process was paused. Timers keep their length however far the clock is set back, and a pause does not count as silence of other nodes: a machine that freezes for longer than down-after causes no failover.</summary>
+/// <summary>
+/// The host's clock, minus backward jumps and the time in which this process was paused. Timers keep their length however far the clock is set back, and a
+/// pause does not count as silence of other nodes: a machine that freezes for longer than down-after causes no failover.
+/// </summary>
 /// <param name="now">The host's time.</param>
 internal sealed class SteadyClock(long now)
 {

@@ -1,7 +1,11 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>SDOWN: this sentinel's own judgement that an instance or a peer is down.</summary>
-/// <remarks>An instance is down if it sends neither a valid PING reply nor a busy notice within the timeout of <see cref="AdaptiveDownTimeout"/>, or if its link broke and reconnecting is refused (hard evidence of a dead process). A master is also down if it has handed over its role, reports itself as a replica for too long, or loads for too long after a restart.</remarks>
+/// <remarks>
+/// An instance is down if it sends neither a valid PING reply nor a busy notice within the timeout of <see cref="AdaptiveDownTimeout"/>, or if its link broke
+/// and reconnecting is refused (hard evidence of a dead process). A master is also down if it has handed over its role, reports itself as a replica for too
+/// long, or loads for too long after a restart.
+/// </remarks>
 internal sealed class SubjectiveDownDetector(MonitorState monitor, ElectionSchedule schedule)
 {
     private readonly UnfitMasterDetector _unfit = new(monitor);
@@ -69,13 +73,21 @@ internal sealed class SubjectiveDownDetector(MonitorState monitor, ElectionSched
         }
     }
 
-    /// <summary>The master follows one of its replicas, which reports itself as master: a user sent FAILOVER directly to the master. Both nodes confirm it, so there is no need to wait. The failover that follows changes no role, and only gives the new master an epoch and a lease. A failover led by a sentinel looks the same, and must not mark the master down.</summary>
+    /// <summary>
+    /// The master follows one of its replicas, which reports itself as master: a user sent FAILOVER directly to the master. Both nodes confirm it, so there is
+    /// no need to wait. The failover that follows changes no role, and only gives the new master an epoch and a lease. A failover led by a sentinel looks the
+    /// same, and must not mark the master down.
+    /// </summary>
     private bool HasHandedOver() =>
         monitor.Master is { ReportedRole: InstanceRole.Replica, PushesStatus: true, FollowedAddress: { } successor }
         && monitor.FindReplica(successor) is { ReportedRole: InstanceRole.Master, PushesStatus: true }
         && (monitor.Master.IsDown || (monitor.NewMaster is null && schedule.ActiveLeader() is null));
 
-    /// <summary>A master that reports itself as a replica for longer than a switch takes to propagate is not serving as master. Redis waits two INFO periods; a node that pushes its status needs two status periods. Before the first failover the configured address may be wrong, so the longer wait lets <see cref="RoleCorrection"/> find the real master.</summary>
+    /// <summary>
+    /// A master that reports itself as a replica for longer than a switch takes to propagate is not serving as master. Redis waits two INFO periods; a node
+    /// that pushes its status needs two status periods. Before the first failover the configured address may be wrong, so the longer wait lets
+    /// <see cref="RoleCorrection"/> find the real master.
+    /// </summary>
     private bool IsMasterInWrongRole()
     {
         var master = monitor.Master;

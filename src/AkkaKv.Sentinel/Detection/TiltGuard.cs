@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>TILT: a step that comes much too late, or earlier than the previous one, means that this process was paused or its clock jumped. The sentinel then observes without acting for a while, as in Redis. <see cref="SteadyClock"/> keeps the pause from counting as silence.</summary>
+/// <summary>
+/// TILT: a step that comes much too late, or earlier than the previous one, means that this process was paused or its clock jumped. The sentinel then observes
+/// without acting for a while, as in Redis. <see cref="SteadyClock"/> keeps the pause from counting as silence.
+/// </summary>
 internal sealed class TiltGuard(MonitorState monitor)
 {
     private long _since;

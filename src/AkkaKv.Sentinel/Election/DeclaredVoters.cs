@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The configured voters, by id. A leader needs a majority of them, however many are alive or known, so one epoch cannot have two leaders. Redis counts all known sentinels instead, including decommissioned ones until SENTINEL RESET.</summary>
+/// <summary>
+/// The configured voters, by id. A leader needs a majority of them, however many are alive or known, so one epoch cannot have two leaders. Redis counts all
+/// known sentinels instead, including decommissioned ones until SENTINEL RESET.
+/// </summary>
 public sealed class DeclaredVoters : IVoters
 {
     private readonly SortedSet<string> _ids;

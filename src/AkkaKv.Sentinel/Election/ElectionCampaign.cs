@@ -108,10 +108,17 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
     /// <summary>An undeclared voter may have restarted with another id since it answered. Its old vote must not be counted as well as its new one.</summary>
     private int CountAnswers(bool granted) => _answers.Count(answer => answer.Value == granted && monitor.Voters.Includes(answer.Key));
 
-    /// <summary>Whether another candidate was elected in this epoch. With discovered voters, a leader is invisible until it has promoted a replica, and another election meanwhile would create a second leader.</summary>
+    /// <summary>
+    /// Whether another candidate was elected in this epoch. With discovered voters, a leader is invisible until it has promoted a replica, and another election
+    /// meanwhile would create a second leader.
+    /// </summary>
     private bool HasAnotherWon() => monitor.Voters.AreDiscovered
         && _votesForOthers.Values.CountBy(leader => leader).Any(votes => votes.Value >= monitor.NeededVotes);
 
-    /// <summary>SENTINEL FAILOVER needs no agreement in Redis. Here it asks for votes like any failover, and proceeds without a majority only if a majority is unreachable. That is then the user's decision and responsibility.</summary>
-    private bool IsOverriddenByUser() => failover is { IsManual: true, IsCoordinated: false, IsAskedByMaster: false } && monitor.LiveVotingPeers + 1 < monitor.NeededVotes;
+    /// <summary>
+    /// SENTINEL FAILOVER needs no agreement in Redis. Here it asks for votes like any failover, and proceeds without a majority only if a majority is
+    /// unreachable. That is then the user's decision and responsibility.
+    /// </summary>
+    private bool IsOverriddenByUser() =>
+        failover is { IsManual: true, IsCoordinated: false, IsAskedByMaster: false } && monitor.LiveVotingPeers + 1 < monitor.NeededVotes;
 }

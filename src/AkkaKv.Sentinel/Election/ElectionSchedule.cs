@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Decides when this sentinel becomes a candidate. Redis waits a random second to avoid split votes. Here the live voters are ranked by id: the smallest starts at once, each next one a stagger interval later, and none while another leads. A lost election is retried with a short, growing back-off.</summary>
+/// <summary>
+/// Decides when this sentinel becomes a candidate. Redis waits a random second to avoid split votes. Here the live voters are ranked by id: the smallest starts
+/// at once, each next one a stagger interval later, and none while another leads. A lost election is retried with a short, growing back-off.
+/// </summary>
 internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
 {
     private long? _candidateAt;
@@ -26,7 +29,8 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
             (_notBefore, _candidateAt) = (monitor.Now + monitor.Timings.ElectionTimeoutMs, null);
         }
 
-        if (!CanWin() || MayPeersHaveLeaseGrants() || ActiveLeader() is not null || IsAnotherCandidate() || !votes.MayVote || IsWaitingForReplica() || IsRedisLeaderAtWork() || IsMasterStarting() || IsScriptBeingKilled())
+        if (!CanWin() || MayPeersHaveLeaseGrants() || ActiveLeader() is not null || IsAnotherCandidate() || !votes.MayVote || IsWaitingForReplica()
+            || IsRedisLeaderAtWork() || IsMasterStarting() || IsScriptBeingKilled())
         {
             _candidateAt = null;
             return false;
@@ -49,7 +53,9 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         _futile.Reset();
     }
 
-    /// <summary>Gives the candidate that got this sentinel's vote time to act. A Redis Sentinel takes longer, and reports no progress until its replica is promoted.</summary>
+    /// <summary>
+    /// Gives the candidate that got this sentinel's vote time to act. A Redis Sentinel takes longer, and reports no progress until its replica is promoted.
+    /// </summary>
     public void VotedForOther(string candidate)
     {
         _candidateAt = null;
@@ -89,7 +95,10 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
     /// <summary>Whether a RESP-only sentinel has got this sentinel's vote or won against it, and has not announced a new master yet.</summary>
     private bool IsRedisLeaderAtWork() => monitor.Now < _redisLeader.Until && monitor.ConfigEpoch < _redisLeader.Epoch;
 
-    /// <summary>Sentinels and nodes that are started together come up one by one. A master that has not answered since this sentinel started gets extra time, and no election is useful until one of its replicas has answered.</summary>
+    /// <summary>
+    /// Sentinels and nodes that are started together come up one by one. A master that has not answered since this sentinel started gets extra time, and no
+    /// election is useful until one of its replicas has answered.
+    /// </summary>
     private bool IsMasterStarting() => monitor.Master.Link.LastOkReplyAt is null
         && (monitor.Now - monitor.StartedAt < monitor.Timings.FirstContactMs || monitor.Replicas.TrueForAll(replica => replica.Link.LastOkReplyAt is null));
 
@@ -100,7 +109,10 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
     /// <summary>Whether enough voters are alive. Otherwise an election would only waste epochs.</summary>
     private bool CanWin() => monitor.Voters.Includes(monitor.Identity.Id) && monitor.LiveVotingPeers + 1 >= monitor.NeededVotes;
 
-    /// <summary>With a quorum, a master that refuses connections is down before its lease expires. Voters agree that it is down only when their lease grants have expired, so an earlier election would only waste an epoch.</summary>
+    /// <summary>
+    /// With a quorum, a master that refuses connections is down before its lease expires. Voters agree that it is down only when their lease grants have
+    /// expired, so an earlier election would only waste an epoch.
+    /// </summary>
     private bool MayPeersHaveLeaseGrants() => monitor.MasterEpoch.Number > 0
         && monitor.Master.Link.IsRefusedAfterLoss
         && monitor.Now - monitor.Master.DownSince < monitor.Timings.LeaseMaxMs

@@ -1,6 +1,10 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The back-off after failed failovers, both this sentinel's and those it voted for. The first few are retried quickly, because votes split and leaders die. Then the pause grows up to Redis's pause after the first failure, because each attempt runs an election and notification scripts at every sentinel. A change that may help ends the pause.</summary>
+/// <summary>
+/// The back-off after failed failovers, both this sentinel's and those it voted for. The first few are retried quickly, because votes split and leaders die.
+/// Then the pause grows up to Redis's pause after the first failure, because each attempt runs an election and notification scripts at every sentinel. A change
+/// that may help ends the pause.
+/// </summary>
 internal sealed class FailoverBackOff(MonitorState monitor)
 {
     /// <summary>Consecutive failures that are retried quickly.</summary>
@@ -33,7 +37,10 @@ internal sealed class FailoverBackOff(MonitorState monitor)
     /// <summary>Records a failover that found no replica to promote. Returns the pause before the next attempt while there is still none.</summary>
     public long CountNoReplica() => Math.Min(monitor.Timings.NoReplicaPauseMs << Math.Min(_wantOfReplica++, 20), PauseMaxMs);
 
-    /// <summary>Whether conditions have improved since the last failover. Replicas that only reconnected do not count, because the promotion command itself closes their connections.</summary>
+    /// <summary>
+    /// Whether conditions have improved since the last failover. Replicas that only reconnected do not count, because the promotion command itself closes their
+    /// connections.
+    /// </summary>
     public bool HaveConditionsImproved()
     {
         var now = ReadConditions();
@@ -61,6 +68,7 @@ internal sealed class FailoverBackOff(MonitorState monitor)
     private readonly record struct FailoverConditions(int Replicas, int WholeMembers, int Voters, long QuorumEpoch, MasterSettings? Settings)
     {
         public bool IsBetterThan(FailoverConditions other) =>
-            Replicas > other.Replicas || WholeMembers > other.WholeMembers || Voters > other.Voters || QuorumEpoch > other.QuorumEpoch || Settings != other.Settings;
+            Replicas > other.Replicas || WholeMembers > other.WholeMembers || Voters > other.Voters
+                || QuorumEpoch > other.QuorumEpoch || Settings != other.Settings;
     }
 }

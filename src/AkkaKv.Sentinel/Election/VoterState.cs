@@ -1,13 +1,20 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>The voter's side of an election: epochs only grow, there is one vote per epoch, and a vote is durable before it is sent.</summary>
-/// <remarks>Two rules beyond Redis's keep elections stable. A voter does not vote for another candidate while an elected leader is active (Raft's leader stickiness), nor for a candidate with an older configuration, which would fail over a former master. A sentinel that lost its state does not vote until it has heard from every voter; it then assumes that it voted in the newest epoch seen, and votes only in later ones. If a voter stays unreachable, it skips more epochs than the two could plausibly have opened without the others.</remarks>
+/// <remarks>
+/// Two rules beyond Redis's keep elections stable. A voter does not vote for another candidate while an elected leader is active (Raft's leader stickiness),
+/// nor for a candidate with an older configuration, which would fail over a former master. A sentinel that lost its state does not vote until it has heard from
+/// every voter; it then assumes that it voted in the newest epoch seen, and votes only in later ones. If a voter stays unreachable, it skips more epochs than
+/// the two could plausibly have opened without the others.
+/// </remarks>
 internal sealed class VoterState(MonitorState monitor)
 {
     /// <summary>Whether this sentinel may vote, for others or for itself.</summary>
     public bool MayVote => !monitor.MayHaveForgotten;
 
-    /// <summary>Allows voting again after a loss of state, once that is safe. The vote of the newest known epoch is withheld, because it may have been cast before.</summary>
+    /// <summary>
+    /// Allows voting again after a loss of state, once that is safe. The vote of the newest known epoch is withheld, because it may have been cast before.
+    /// </summary>
     public void ResumeVotingIfSafe()
     {
         if (!monitor.MayHaveForgotten)
@@ -105,7 +112,9 @@ internal sealed class VoterState(MonitorState monitor)
         monitor.Event(EventLevel.Warning, "+vote-for-leader", $"{candidate} {epoch}");
     }
 
-    /// <summary>Whether every voter has sent a hello since this process started. Discovered voters count as complete once each has had time to send one.</summary>
+    /// <summary>
+    /// Whether every voter has sent a hello since this process started. Discovered voters count as complete once each has had time to send one.
+    /// </summary>
     public bool HasHeardFromEveryVoter()
     {
         if (monitor.Voters.AreDiscovered && monitor.Now - monitor.StartedAt < monitor.Timings.FirstGreetingsMs)

@@ -3,7 +3,10 @@ namespace AkkaKv.Sentinel;
 /// <summary>The outcome of <c>SENTINEL ACCEPT-DATA-LOSS</c>: which data node leads afterwards, and which writes may be lost.</summary>
 internal static class DataLossPlan
 {
-    /// <summary>An accepted loss advances the epoch to the next multiple of this. Only that lets data nodes distinguish a user's consent from sentinels that lost their state (EpochGeneration).</summary>
+    /// <summary>
+    /// An accepted loss advances the epoch to the next multiple of this. Only that lets data nodes distinguish a user's consent from sentinels that lost their
+    /// state (EpochGeneration).
+    /// </summary>
     private const long GenerationLength = 1_000_000_000;
 
     /// <summary>Advice on both forms of the command, for messages that explain why a shard has no master.</summary>
@@ -48,7 +51,8 @@ internal static class DataLossPlan
             return lines;
         }
 
-        var masterStays = monitor.Master.ReportedRole == InstanceRole.Master && reachable.Contains(monitor.Master) && !reachable.Exists(other => Outranks(other, monitor.Master));
+        var masterStays = monitor.Master.ReportedRole == InstanceRole.Master && reachable.Contains(monitor.Master)
+            && !reachable.Exists(other => Outranks(other, monitor.Master));
         var best = masterStays ? monitor.Master : QuorumReplicaSelection.WithMost(monitor, reachable);
         var (epoch, _, offset) = QuorumReplicaSelection.AmountOf(best);
         var majority = (members.Count / 2) + 1;
@@ -58,7 +62,8 @@ internal static class DataLossPlan
         lines.Add($"Will lead: {best.Quorum!.Name}{condition}.");
         lines.Add(Reachable(monitor, members).Count(instance => instance.Quorum!.IsWhole) >= majority
             ? "May be lost: nothing, as long as these nodes stay up. A majority has everything it confirmed, so there is no loss to accept."
-            : $"May be lost: every acknowledged write after epoch {epoch}, offset {offset}. Nodes whose keys are overwritten keep their old files in the directory 'kept'.");
+            : $"May be lost: every acknowledged write after epoch {epoch}, offset {offset}. Nodes whose keys are overwritten keep their old files in the "
+                + $"directory 'kept'.");
         return lines;
     }
 
@@ -88,7 +93,8 @@ internal static class DataLossPlan
         : QuorumReplicaSelection.AmountOf(other).CompareTo(QuorumReplicaSelection.AmountOf(master)) > 0;
 
     /// <summary>Whether an instance responds. It may still count as down: a master that is deposed, or has restarted as a replica, does.</summary>
-    private static bool Answers(MonitorState monitor, WatchedInstance instance) => instance.Link.IsUp && !(monitor.Now - instance.Link.SilentSince > monitor.DownTimeout.LimitMs);
+    private static bool Answers(MonitorState monitor, WatchedInstance instance) =>
+        instance.Link.IsUp && !(monitor.Now - instance.Link.SilentSince > monitor.DownTimeout.LimitMs);
 
     private static IEnumerable<WatchedInstance> Reachable(MonitorState monitor, IReadOnlyList<string> members) => monitor.Instances
         .Where(instance => Answers(monitor, instance) && instance.Quorum is { } report && members.Contains(report.Name))

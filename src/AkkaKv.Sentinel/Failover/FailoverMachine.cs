@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The state machine of the failover that this sentinel runs, if any. <see cref="ElectionCampaign"/>, <see cref="Promotion"/> and <see cref="ReplicaReconfigurator"/> handle the states; this class drives them.</summary>
+/// <summary>
+/// The state machine of the failover that this sentinel runs, if any. <see cref="ElectionCampaign"/>, <see cref="Promotion"/> and
+/// <see cref="ReplicaReconfigurator"/> handle the states; this class drives them.
+/// </summary>
 internal sealed class FailoverMachine
 {
     private readonly MonitorState _monitor;
@@ -151,7 +154,10 @@ internal sealed class FailoverMachine
         Abort("-failover-abort-handover-refused");
     }
 
-    /// <summary>A replica reports that it is a master. If it is the chosen one, the promotion has succeeded; a coordinated failover also needs the old master's confirmation.</summary>
+    /// <summary>
+    /// A replica reports that it is a master. If it is the chosen one, the promotion has succeeded; a coordinated failover also needs the old master's
+    /// confirmation.
+    /// </summary>
     public void OnReplicaBecameMaster(WatchedReplica replica)
     {
         if (State == FailoverState.WaitPromotion && replica == Promoted && !IsCoordinated)

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The timestamps of one failover's steps, in the monitor's milliseconds (the <c>now</c> of its steps); null for a step that was not reached, or not observed by this sentinel.</summary>
+/// <summary>
+/// The timestamps of one failover's steps, in the monitor's milliseconds (the <c>now</c> of its steps); null for a step that was not reached, or not observed
+/// by this sentinel.
+/// </summary>
 /// <param name="MasterName">The master.</param>
 /// <param name="Epoch">The epoch of the failover.</param>
 /// <param name="From">The old master.</param>

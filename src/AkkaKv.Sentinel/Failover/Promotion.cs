@@ -29,7 +29,8 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
     }
 
     /// <summary>The deadline while a replica is being chosen. After the wait for the replicas' offsets, only the wait for the cluster id remains.</summary>
-    public long SelectionDeadline => failover.StateSince + monitor.Timings.SelectionWaitMs is var end && end > monitor.Now ? end : monitor.Now + monitor.Timings.HandoverPollMs;
+    public long SelectionDeadline =>
+        failover.StateSince + monitor.Timings.SelectionWaitMs is var end && end > monitor.Now ? end : monitor.Now + monitor.Timings.HandoverPollMs;
 
     /// <summary>Chooses the replica once every candidate has reported its offset since the failover started, or the wait has timed out.</summary>
     public void Select()
@@ -185,10 +186,16 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         && !(instance.RefreshAskedAt >= failover.StartedAt)
         && (instance is WatchedReplica ? !instance.IsDown : QuorumReplicaSelection.IsNeeded(monitor) && !IsMasterDispensable);
 
-    /// <summary>A frozen master still accepts connections. Once the quorum is established, any majority of the members is enough for the choice, so do not wait for the master.</summary>
+    /// <summary>
+    /// A frozen master still accepts connections. Once the quorum is established, any majority of the members is enough for the choice, so do not wait for the
+    /// master.
+    /// </summary>
     private bool IsMasterDispensable => monitor.Master.Link.IsSilent && monitor.MasterEpoch.IsEstablished;
 
-    /// <summary>A handover fails if only some of the three processes know the cluster id, so a user's request waits while the id is being created or propagated. A master that requests a handover retries by itself.</summary>
+    /// <summary>
+    /// A handover fails if only some of the three processes know the cluster id, so a user's request waits while the id is being created or propagated. A
+    /// master that requests a handover retries by itself.
+    /// </summary>
     private bool WaitsForClusterId(WatchedReplica chosen)
     {
         if (!failover.IsCoordinated || failover.IsAskedByMaster || monitor.Master.IsDown || monitor.Now - failover.StateSince >= TimeoutMs)
@@ -213,14 +220,22 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         }
     }
 
-    /// <summary>Whether INFO has identified the process behind the current connection to the master. It may have restarted since the replica was chosen.</summary>
+    /// <summary>
+    /// Whether INFO has identified the process behind the current connection to the master. It may have restarted since the replica was chosen.
+    /// </summary>
     private bool KnowsMasterProcess() => monitor.Master.Link.InfoAnswerAskedAt >= monitor.Master.Link.UpSince;
 
-    /// <summary>Whether the process that got the handover command is now a replica, or is gone. If it is still a master, the chosen replica took over from an earlier process and lacks this one's writes.</summary>
+    /// <summary>
+    /// Whether the process that got the handover command is now a replica, or is gone. If it is still a master, the chosen replica took over from an earlier
+    /// process and lacks this one's writes.
+    /// </summary>
     private bool HasMasterGivenUp() =>
         monitor.Master.ReportedRole == InstanceRole.Replica || monitor.Master.IsDown || monitor.Master.RunId != _askedProcess;
 
-    /// <summary>Whether the process that was to hand over has exited, and its successor did not take over in time. Then the restarted master continues, or an election follows.</summary>
+    /// <summary>
+    /// Whether the process that was to hand over has exited, and its successor did not take over in time. Then the restarted master continues, or an election
+    /// follows.
+    /// </summary>
     private bool IsMasterGone()
     {
         var hasRestarted = _askedProcess.Length > 0 && monitor.Master.RunId != _askedProcess;

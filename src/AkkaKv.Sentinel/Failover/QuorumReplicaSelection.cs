@@ -1,7 +1,12 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Chooses the replica to promote in a shard with a quorum. The reports of a majority of the members show which nodes have every acknowledged write. Among those it prefers one that has already taken over, then the smallest priority (0 last), then the most data, then the smallest run id.</summary>
-/// <remarks>The new master verifies this itself (QuorumLeadership). Checking here as well avoids a promotion that must fail, and tells the operator why.</remarks>
+/// <summary>
+/// Chooses the replica to promote in a shard with a quorum. The reports of a majority of the members show which nodes have every acknowledged write. Among
+/// those it prefers one that has already taken over, then the smallest priority (0 last), then the most data, then the smallest run id.
+/// </summary>
+/// <remarks>
+/// The new master verifies this itself (QuorumLeadership). Checking here as well avoids a promotion that must fail, and tells the operator why.
+/// </remarks>
 internal static class QuorumReplicaSelection
 {
     /// <summary>Whether the shard has a quorum. A mark on a data node proves it to sentinels that lost their state.</summary>
@@ -9,15 +14,24 @@ internal static class QuorumReplicaSelection
         monitor.MasterEpoch.IsEstablished || (Newest(monitor) is { } newest && (monitor.MasterEpoch.Number > 0 || newest.Epoch > 0));
 
     /// <summary>The report with the latest mark, which names the members; null if no data node has reported.</summary>
-    /// <remarks>Members can change within an epoch, and a node that lags or has restarted from an old snapshot reports the former ones. Offsets are comparable only after a mark.</remarks>
+    /// <remarks>
+    /// Members can change within an epoch, and a node that lags or has restarted from an old snapshot reports the former ones. Offsets are comparable only
+    /// after a mark.
+    /// </remarks>
     public static QuorumReport? Newest(MonitorState monitor) => monitor.Instances
         .Where(instance => instance.Quorum is not null)
         .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
 
-    /// <summary>The nodes that may re-establish the shard: the newest members, and the members known to the master, since it waits for any of them that has more data.</summary>
-    public static IReadOnlyList<string> BootstrapMembers(MonitorState monitor) => [.. (Newest(monitor)?.Members ?? []).Union(monitor.Master.Quorum?.Members ?? [])];
+    /// <summary>
+    /// The nodes that may re-establish the shard: the newest members, and the members known to the master, since it waits for any of them that has more data.
+    /// </summary>
+    public static IReadOnlyList<string> BootstrapMembers(MonitorState monitor) =>
+        [.. (Newest(monitor)?.Members ?? []).Union(monitor.Master.Quorum?.Members ?? [])];
 
-    /// <summary>The node to promote; null if no safe choice is known. It may be the configured master, if that was ordered to follow another node or started as a replica.</summary>
+    /// <summary>
+    /// The node to promote; null if no safe choice is known. It may be the configured master, if that was ordered to follow another node or started as a
+    /// replica.
+    /// </summary>
     /// <param name="monitor">This sentinel's state for the master.</param>
     /// <param name="since">Reports requested before this time are ignored as stale.</param>
     /// <param name="problem">The reason if no node is chosen.</param>
@@ -38,7 +52,8 @@ internal static class QuorumReplicaSelection
         {
             problem = newest is null
                 ? "no data node has reported its quorum state"
-                : $"{heard.Count} of {members.Count} data nodes say that they have everything they ever confirmed, and {needed} are needed to find a node with every acknowledged write. {DataLossPlan.Advice(monitor)}";
+                : $"{heard.Count} of {members.Count} data nodes say that they have everything they ever confirmed, and {needed} are needed to find a node with "
+                    + $"every acknowledged write. {DataLossPlan.Advice(monitor)}";
             return null;
         }
 
@@ -81,7 +96,8 @@ internal static class QuorumReplicaSelection
 
         var whole = reports.Where(report => report.IsWhole && newest.Members.Contains(report.Name)).DistinctBy(report => report.Name).Count();
         return whole >= newest.Majority ? null
-            : $"{whole} replicas of {newest.Members.Count} data nodes say that they have everything they ever confirmed, and {newest.Majority} are needed. {DataLossPlan.Advice(monitor)}";
+            : $"{whole} replicas of {newest.Members.Count} data nodes say that they have everything they ever confirmed, and {newest.Majority} are needed. "
+                + $"{DataLossPlan.Advice(monitor)}";
     }
 
     /// <summary>A node that has answered counts, even if it is marked down for another reason.</summary>

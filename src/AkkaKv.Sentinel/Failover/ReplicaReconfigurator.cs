@@ -13,7 +13,8 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
         var promoted = failover.Promoted ?? throw new InvalidOperationException("Replicas are reconfigured without a promoted one.");
         ReleaseLateOnes();
         Observe(promoted.Address);
-        // If the new master fails, or cannot lead and so refuses its replicas, switch to monitoring it as the master at once: the rest of this failover would only delay the next one.
+        // If the new master fails, or cannot lead and so refuses its replicas, switch to monitoring it as the master at once: the rest of this failover would
+        // only delay the next one.
         var isCutShort = promoted.IsDown || failover.MasterResignedAt > failover.StateSince;
         var isTimedOut = monitor.Now - failover.StateSince > monitor.Settings.FailoverTimeoutMs;
         if (!isCutShort && !isTimedOut)

@@ -1,6 +1,11 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Chooses the replica to promote. A replica is excluded if it is down, disconnected or silent for five ping periods; has priority 0 or a stale report; lost its master link long before the master went down; has never synchronised (until failover-timeout); or became a master by itself (unless the configured master follows it). The rest are ranked: the one that the master handed over to, then one that a failed leader already promoted, then those that executed the whole stream, then by smallest priority, largest offset, smallest run id and address.</summary>
+/// <summary>
+/// Chooses the replica to promote. A replica is excluded if it is down, disconnected or silent for five ping periods; has priority 0 or a stale report; lost
+/// its master link long before the master went down; has never synchronised (until failover-timeout); or became a master by itself (unless the configured
+/// master follows it). The rest are ranked: the one that the master handed over to, then one that a failed leader already promoted, then those that executed
+/// the whole stream, then by smallest priority, largest offset, smallest run id and address.
+/// </summary>
 /// <remarks>
 /// Redis compares offsets that may be 30 s old and so may promote a replica that lacks writes which another one has. Here every
 /// candidate is asked when the election starts, and a replica whose answer is older competes only if no newer one came in time.
@@ -43,7 +48,8 @@ internal static class ReplicaSelection
             return false;
         }
 
-        // A master that no known sentinel promoted has a diverged history. The exception is one that the configured master follows: then all nodes restarted with their roles from before the last failover.
+        // A master that no known sentinel promoted has a diverged history. The exception is one that the configured master follows: then all nodes restarted
+        // with their roles from before the last failover.
         if (replica.ReportedRole == InstanceRole.Master && replica.CameBack)
         {
             return master.ReportedRole == InstanceRole.Replica && master.FollowedAddress == replica.Address;
@@ -61,7 +67,8 @@ internal static class ReplicaSelection
             return true;
         }
 
-        // The replica has none of the master's data. If promoted, it would serve an empty keyspace and make the old master discard its files, so the master gets time to return. With a quorum, the members' reports decide instead.
+        // The replica has none of the master's data. If promoted, it would serve an empty keyspace and make the old master discard its files, so the master
+        // gets time to return. With a quorum, the members' reports decide instead.
         if (replica is { ReportedRole: InstanceRole.Replica, Offset: 0, HasSynchronized: false } && !QuorumReplicaSelection.IsNeeded(monitor)
             && !(master.IsDown && now - master.DownSince >= monitor.Settings.FailoverTimeoutMs))
         {
@@ -98,7 +105,10 @@ internal static class ReplicaSelection
         return order != 0 ? order : string.CompareOrdinal(left.Address.ToString(), right.Address.ToString());
     }
 
-    /// <summary>Of two replicas that have already taken over, the one that the master follows has its data. The other may have taken over from an earlier process of that master, and lack later writes. Their offsets belong to different histories and cannot be compared.</summary>
+    /// <summary>
+    /// Of two replicas that have already taken over, the one that the master follows has its data. The other may have taken over from an earlier process of
+    /// that master, and lack later writes. Their offsets belong to different histories and cannot be compared.
+    /// </summary>
     public static int RankOfRole(WatchedMaster master, WatchedReplica replica) =>
         replica.ReportedRole != InstanceRole.Master ? 0 : master.FollowedAddress == replica.Address ? 2 : 1;
 

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The commands with which Redis Sentinel changes an instance's role: one transaction sets the role, tries CONFIG REWRITE, and closes all client connections so that clients look up the master again. INFO follows on the same link, so the result is known after one round trip instead of at the next poll.</summary>
+/// <summary>
+/// The commands with which Redis Sentinel changes an instance's role: one transaction sets the role, tries CONFIG REWRITE, and closes all client connections so
+/// that clients look up the master again. INFO follows on the same link, so the result is known after one round trip instead of at the next poll.
+/// </summary>
 internal static class RoleChangeCommands
 {
     public static void BecomeMaster(InstanceLink link) => Send(link, "NO", "ONE", disconnects: true);

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Warms up the failover code with two monitors and three simulated nodes, in memory. A sentinel's first failover is usually its only one, and loading and compiling that code takes longer than running it.</summary>
+/// <summary>
+/// Warms up the failover code with two monitors and three simulated nodes, in memory. A sentinel's first failover is usually its only one, and loading and
+/// compiling that code takes longer than running it.
+/// </summary>
 public sealed class SentinelFailoverWarmUp
 {
     private const string Name = "rehearsal";
@@ -23,7 +26,8 @@ public sealed class SentinelFailoverWarmUp
         var state = new MasterState(Name, settings.Address, 0, 0, "", 0, [At(2), At(3)], [], null);
         foreach (var id in Ids)
         {
-            _monitors.Add(new MasterMonitor(new SentinelIdentity(id, new HostPort(id, 1)), settings, new SentinelTimings(), DeclaredVoters.Of(Ids), state, _now, seed: 1));
+            _monitors.Add(new MasterMonitor(
+                new SentinelIdentity(id, new HostPort(id, 1)), settings, new SentinelTimings(), DeclaredVoters.Of(Ids), state, _now, seed: 1));
         }
     }
 
@@ -50,7 +54,8 @@ public sealed class SentinelFailoverWarmUp
     }
 
     private void AskForLease(long epoch) =>
-        TellAll(new LeaseMessageArrived(new LeaseRequest(Name, $"{_masterPort}", 1, _now, At(_masterPort), IsDirect: true) { Epoch = epoch, Establishes = true }));
+        TellAll(
+            new LeaseMessageArrived(new LeaseRequest(Name, $"{_masterPort}", 1, _now, At(_masterPort), IsDirect: true) { Epoch = epoch, Establishes = true }));
 
     private void TellAll(SentinelInput input)
     {
@@ -105,7 +110,9 @@ public sealed class SentinelFailoverWarmUp
             _masterPort = port;
         }
 
-        return send.Tag != CommandTag.Info ? new ReplyArrived(send.Link, send.Tag, ReplyKind.Status, "PONG") : new ReplyArrived(send.Link, send.Tag, ReplyKind.Text, $"""
+        return send.Tag != CommandTag.Info
+            ? new ReplyArrived(send.Link, send.Tag, ReplyKind.Status, "PONG")
+            : new ReplyArrived(send.Link, send.Tag, ReplyKind.Text, $"""
             run_id:{port}
             role:{(port == _masterPort ? "master" : "slave")}
             master_host:{Name}

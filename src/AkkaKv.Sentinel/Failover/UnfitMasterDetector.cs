@@ -1,10 +1,12 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// Decides that a master counts as down although it answers PING: it does not belong to its shard any more, or, with a quorum, it cannot serve and the other data nodes could,
-/// or it must not lead after an accepted loss.
+/// Decides that a master counts as down although it answers PING: it does not belong to its shard any more, or, with a quorum, it cannot serve and the other
+/// data nodes could, or it must not lead after an accepted loss.
 /// </summary>
-/// <remarks>A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, further attempts back off exponentially.</remarks>
+/// <remarks>
+/// A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, further attempts back off exponentially.
+/// </remarks>
 internal sealed class UnfitMasterDetector(MonitorState monitor)
 {
     /// <summary>Time for replicas that have just come back to reconnect, and for the master to report that.</summary>
@@ -40,7 +42,8 @@ internal sealed class UnfitMasterDetector(MonitorState monitor)
         var reason = obstacle ?? (answers && master.Quorum is not null ? Rivalry() : null) ?? (master.IsElsewhere ? Departure() : null);
         if (reason is not null && !master.IsDeposed)
         {
-            monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"The master '{monitor.Settings.Name}' at {master.Address} answers, but counts as down: {reason}"));
+            monitor.Outbox.Add(
+                new WriteLog(EventLevel.Warning, $"The master '{monitor.Settings.Name}' at {master.Address} answers, but counts as down: {reason}"));
         }
 
         _hasTried |= obstacle is not null;
@@ -88,7 +91,8 @@ internal sealed class UnfitMasterDetector(MonitorState monitor)
 
         if (master is { HasLostLease: true, PushesStatus: false } && HasMajority(master, quorum, needsClusterPort: true))
         {
-            return "it gets no lease, because it does not reach the sentinels' cluster port, while its replicas do. Check the network between it and the sentinels";
+            return "it gets no lease, because it does not reach the sentinels' cluster port, while its replicas do. "
+                + "Check the network between it and the sentinels";
         }
 
         return null;

@@ -2,8 +2,16 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The sentinel's side of a master's lease. It grants the lease to one node at a time: the current master, or the replica that the leader it voted for is promoting. While a grant is valid, it does not vote for a failover that replaces that node without the node's consent.</summary>
-/// <remarks>The single-writer guarantee rests on the grants alone (see <see cref="WriteLease"/>), not on elections: a promotion command may arrive late, when another node is already the master. Grants are not persisted. After a restart, the possible holder is the configured master, unless the sentinel had voted in a failover whose outcome it does not know, or another node held the grant when the configuration was saved. No other node gets a grant until any such grant has expired.</remarks>
+/// <summary>
+/// The sentinel's side of a master's lease. It grants the lease to one node at a time: the current master, or the replica that the leader it voted for is
+/// promoting. While a grant is valid, it does not vote for a failover that replaces that node without the node's consent.
+/// </summary>
+/// <remarks>
+/// The single-writer guarantee rests on the grants alone (see <see cref="WriteLease"/>), not on elections: a promotion command may arrive late, when another
+/// node is already the master. Grants are not persisted. After a restart, the possible holder is the configured master, unless the sentinel had voted in a
+/// failover whose outcome it does not know, or another node held the grant when the configuration was saved. No other node gets a grant until any such grant
+/// has expired.
+/// </remarks>
 internal sealed class LeaseGrantor
 {
     private readonly MonitorState _monitor;
@@ -43,7 +51,10 @@ internal sealed class LeaseGrantor
     /// <summary>When the grant expires, or its holder must be probed again.</summary>
     public long NextDeadline => _holder is not null ? Math.Min(_until, _witness.NextDeadline) : long.MaxValue;
 
-    /// <summary>The lease length: down-after-milliseconds minus the longest PING interval. Silence counts from the last reply, so a dead master can be marked down that much earlier, and the failover should not have to wait for its lease.</summary>
+    /// <summary>
+    /// The lease length: down-after-milliseconds minus the longest PING interval. Silence counts from the last reply, so a dead master can be marked down that
+    /// much earlier, and the failover should not have to wait for its lease.
+    /// </summary>
     private long LengthMs => Math.Clamp(_monitor.Settings.DownAfterMs * 4 / 5, _monitor.Timings.LeaseMinMs, _monitor.Timings.LeaseMaxMs);
 
     /// <summary>Whether the sender holds this sentinel's grant.</summary>
@@ -71,7 +82,9 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>Records a vote to replace the master. Until the failover ends, a master presumed dead gets no lease, and a live one only if it has not restarted.</summary>
+    /// <summary>
+    /// Records a vote to replace the master. Until the failover ends, a master presumed dead gets no lease, and a live one only if it has not restarted.
+    /// </summary>
     public void VotedForReplacement(bool isDead) => _replacement = (isDead, _monitor.Now + _monitor.Timings.ElectionTimeoutMs);
 
     /// <summary>Releases the grant of a process that is proven to have exited. Call before down detection.</summary>
@@ -83,7 +96,8 @@ internal sealed class LeaseGrantor
         }
 
         Release();
-        _monitor.Outbox.Add(new WriteLog(EventLevel.Notice, $"The process of the master {holder.Address} has exited, so the failover need not wait for its lease to expire"));
+        _monitor.Outbox.Add(
+            new WriteLog(EventLevel.Notice, $"The process of the master {holder.Address} has exited, so the failover need not wait for its lease to expire"));
         if (_monitor.Master.RunId == holder.RunId)
         {
             _monitor.Master.Link.ProcessEnded();
@@ -213,7 +227,10 @@ internal sealed class LeaseGrantor
 
     private HostPort AddressOf(LeaseRequest request) => Find(request)?.Address ?? request.Address;
 
-    /// <summary>Whether this sentinel has voted for a running failover that presumes the master dead, or for a handover after which the master has restarted. The old process's takeover request may still be in transit, and the new process's writes would then be lost.</summary>
+    /// <summary>
+    /// Whether this sentinel has voted for a running failover that presumes the master dead, or for a handover after which the master has restarted. The old
+    /// process's takeover request may still be in transit, and the new process's writes would then be lost.
+    /// </summary>
     private bool IsBeingReplaced(LeaseRequest request)
     {
         if (_monitor.NewMaster is not null)
@@ -233,7 +250,10 @@ internal sealed class LeaseGrantor
             && (_monitor.Now < replacement.Until || _schedule.ActiveLeader() is not null);
     }
 
-    /// <summary>Whether the leader that has this sentinel's vote is promoting this node. Waiting for the leader's announcement would add a few milliseconds to every failover.</summary>
+    /// <summary>
+    /// Whether the leader that has this sentinel's vote is promoting this node. Waiting for the leader's announcement would add a few milliseconds to every
+    /// failover.
+    /// </summary>
     private bool IsSuccessor(HostPort address)
     {
         if (_failover.State >= FailoverState.SendReplicaOfNoOne)
@@ -247,7 +267,12 @@ internal sealed class LeaseGrantor
             && hello.FailoverEpoch == _monitor.LeaderEpoch;
     }
 
-    /// <summary>A refused reconnection after a broken link proves that the process is gone, if no proxy can have refused it. An attempt that started before this process's first grant does not count: it may have been meant for its predecessor at the same address. A rejecting firewall looks the same while the master is alive. A quorum guarantees that reads are never stale, so there the grant runs until it expires, unless <see cref="ProcessExitDetector"/> has a proof.</summary>
+    /// <summary>
+    /// A refused reconnection after a broken link proves that the process is gone, if no proxy can have refused it. An attempt that started before this
+    /// process's first grant does not count: it may have been meant for its predecessor at the same address. A rejecting firewall looks the same while the
+    /// master is alive. A quorum guarantees that reads are never stale, so there the grant runs until it expires, unless <see cref="ProcessExitDetector"/> has
+    /// a proof.
+    /// </summary>
     private bool IsDead(LeaseRequest holder) => holder.IsDirect
         && holder.Epoch == 0
         && _monitor.Settings.TrustHardEvidence

@@ -12,7 +12,9 @@ public abstract record LeaseMessage(string MasterName, string RunId, int Term);
 /// <param name="MasterName">See <see cref="LeaseMessage"/>.</param>
 /// <param name="RunId">See <see cref="LeaseMessage"/>.</param>
 /// <param name="Term">See <see cref="LeaseMessage"/>.</param>
-/// <param name="AskedAt">The time on the master's clock, which is echoed in the answer. The lease counts from then, which is before the sentinel's grant.</param>
+/// <param name="AskedAt">
+/// The time on the master's clock, which is echoed in the answer. The lease counts from then, which is before the sentinel's grant.
+/// </param>
 /// <param name="Address">Where the master is reached.</param>
 /// <param name="IsDirect">No proxy or NAT is between the sentinels and the master, so a refused connection proves that the process is gone.</param>
 public sealed record LeaseRequest(string MasterName, string RunId, int Term, long AskedAt, HostPort Address, bool IsDirect)
@@ -21,13 +23,18 @@ public sealed record LeaseRequest(string MasterName, string RunId, int Term, lon
     /// <summary>The master epoch that the sender claims, larger than that of any earlier master of the shard; 0 without a quorum.</summary>
     public long Epoch { get; init; }
 
-    /// <summary>Marks the quorum as established: a majority of the data nodes has the data that this master is about to acknowledge, so every later master must check their data before it serves.</summary>
+    /// <summary>
+    /// Marks the quorum as established: a majority of the data nodes has the data that this master is about to acknowledge, so every later master must check
+    /// their data before it serves.
+    /// </summary>
     public bool Establishes { get; init; }
 
     /// <summary>The beacon of the master's process (see <see cref="ProcessExitDetector"/>); empty: it has none.</summary>
     public string Beacon { get; init; } = "";
 
-    /// <summary>Lets a sentinel refuse a master of another cluster before that master has announced itself. Empty if it has no id or runs an earlier release.</summary>
+    /// <summary>
+    /// Lets a sentinel refuse a master of another cluster before that master has announced itself. Empty if it has no id or runs an earlier release.
+    /// </summary>
     public string ClusterId { get; init; } = "";
 }
 
@@ -58,6 +65,9 @@ public sealed record LeaseGrant(string MasterName, string RunId, int Term, long 
     /// <summary>Whether the shard's quorum has ever acknowledged writes.</summary>
     public bool IsEstablished { get; init; }
 
-    /// <summary>The version of the slot map that this sentinel has accepted: a master that knows an older one may have lost slots, and must not serve. 0: there are no shards.</summary>
+    /// <summary>
+    /// The version of the slot map that this sentinel has accepted: a master that knows an older one may have lost slots, and must not serve. 0: there are no
+    /// shards.
+    /// </summary>
     public long SlotMap { get; init; }
 }

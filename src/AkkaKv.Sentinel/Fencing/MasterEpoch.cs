@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The number of a master in a shard with a quorum. A sentinel grants each number once, to one node in one term, and persists that before it answers. Any two majorities share a sentinel, so numbers are unique and increasing.</summary>
+/// <summary>
+/// The number of a master in a shard with a quorum. A sentinel grants each number once, to one node in one term, and persists that before it answers. Any two
+/// majorities share a sentinel, so numbers are unique and increasing.
+/// </summary>
 /// <param name="Number">The largest epoch that this sentinel has granted; 0: none.</param>
 /// <param name="Holder">The run id and term of the master that has it.</param>
 /// <param name="IsEstablished">Whether the quorum has ever acknowledged writes. If so, a master must have the data of a majority of the data nodes.</param>
@@ -10,7 +13,8 @@ public sealed record MasterEpoch(long Number, string Holder, bool IsEstablished)
     public static readonly MasterEpoch None = new(0, "", IsEstablished: false);
 
     /// <summary>Whether that master may have the epoch that it asks for.</summary>
-    public bool Allows(LeaseRequest request) => request.Epoch == 0 ? !IsEstablished : request.Epoch > Number || (request.Epoch == Number && NameOf(request) == Holder);
+    public bool Allows(LeaseRequest request) =>
+        request.Epoch == 0 ? !IsEstablished : request.Epoch > Number || (request.Epoch == Number && NameOf(request) == Holder);
 
     /// <summary>The epoch after the request was granted.</summary>
     public MasterEpoch After(LeaseRequest request) =>
@@ -19,7 +23,10 @@ public sealed record MasterEpoch(long Number, string Holder, bool IsEstablished)
     /// <summary>The epoch after a user has accepted a data loss. The next master starts like the shard's first one.</summary>
     public MasterEpoch AfterLoss() => new(Number + 1, "", IsEstablished: false);
 
-    /// <summary>Merges another sentinel's epoch. An established quorum stays established under a newer master, even if the reporting sentinel never learned of it; only an accepted loss clears it.</summary>
+    /// <summary>
+    /// Merges another sentinel's epoch. An established quorum stays established under a newer master, even if the reporting sentinel never learned of it; only
+    /// an accepted loss clears it.
+    /// </summary>
     public MasterEpoch After(MasterEpoch heard)
     {
         if (heard.Number > Number)

@@ -3,7 +3,11 @@ using AkkaKv.Platform;
 namespace AkkaKv.Sentinel;
 
 /// <summary>Proves that a lease holder's process has exited, so that sentinels need not wait for the lease to expire.</summary>
-/// <remarks>A master names its beacon (<see cref="IBeacons"/>) in each request. A sentinel that has found it present runs on the same kernel; if it is later absent, the process has no thread left that could answer a client. Absence alone proves nothing, because every beacon of another machine is absent. A run id belongs to one process, so the proof stays valid however late it arrives, and one witness is enough for all sentinels.</remarks>
+/// <remarks>
+/// A master names its beacon (<see cref="IBeacons"/>) in each request. A sentinel that has found it present runs on the same kernel; if it is later absent, the
+/// process has no thread left that could answer a client. Absence alone proves nothing, because every beacon of another machine is absent. A run id belongs to
+/// one process, so the proof stays valid however late it arrives, and one witness is enough for all sentinels.
+/// </remarks>
 internal sealed class ProcessExitDetector(MonitorState monitor)
 {
     /// <summary>The kernel closes a process's sockets one by one, so the beacon may outlast the link by a moment.</summary>
@@ -62,5 +66,6 @@ internal sealed class ProcessExitDetector(MonitorState monitor)
         return false;
     }
 
-    private BeaconState Probe(LeaseRequest request) => request.Beacon.Length > 0 && monitor.Beacons is { } beacons ? beacons.Probe(request.Beacon) : BeaconState.Unknown;
+    private BeaconState Probe(LeaseRequest request) =>
+        request.Beacon.Length > 0 && monitor.Beacons is { } beacons ? beacons.Probe(request.Beacon) : BeaconState.Unknown;
 }

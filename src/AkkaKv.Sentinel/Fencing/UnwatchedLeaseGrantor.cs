@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Leases for masters that this sentinel does not watch, because they were removed by SENTINEL REMOVE or never configured. It never fails such a master over, so it grants the lease to the first node that asks, still to one node at a time.</summary>
+/// <summary>
+/// Leases for masters that this sentinel does not watch, because they were removed by SENTINEL REMOVE or never configured. It never fails such a master over,
+/// so it grants the lease to the first node that asks, still to one node at a time.
+/// </summary>
 /// <param name="myId">This sentinel's id.</param>
 /// <param name="voters">The configured voters.</param>
 public sealed class UnwatchedLeaseGrantor(string myId, DeclaredVoters voters)

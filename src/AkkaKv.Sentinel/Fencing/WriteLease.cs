@@ -2,8 +2,14 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>A master's side of its lease: renews it in time, counts the sentinels' grants, and knows until when a majority's grants are valid. Any two majorities share a sentinel, which grants to one node at a time, so two masters never hold a lease at once.</summary>
-/// <remarks>A grant counts from the time of the request, and for a tenth less than the granted length. So it expires at the master first, as long as no clock rate is off by more than 5 %. Times are monotonic milliseconds of the master.</remarks>
+/// <summary>
+/// A master's side of its lease: renews it in time, counts the sentinels' grants, and knows until when a majority's grants are valid. Any two majorities share
+/// a sentinel, which grants to one node at a time, so two masters never hold a lease at once.
+/// </summary>
+/// <remarks>
+/// A grant counts from the time of the request, and for a tenth less than the granted length. So it expires at the master first, as long as no clock rate is
+/// off by more than 5 %. Times are monotonic milliseconds of the master.
+/// </remarks>
 /// <param name="masterName">The name under which the sentinels watch the master.</param>
 /// <param name="runId">The run id of the master's process.</param>
 /// <param name="term">Counts how often the process became a master. Each term has its own lease; earlier grants are void.</param>
@@ -30,13 +36,19 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// <summary>Until when writes may be executed; in the past when they may not.</summary>
     public long HeldUntil { get; private set; } = long.MinValue;
 
-    /// <summary>When writes without a lease start being refused; until then they wait. Never before an unanswered lease request, so a process that was paused asks first.</summary>
+    /// <summary>
+    /// When writes without a lease start being refused; until then they wait. Never before an unanswered lease request, so a process that was paused asks
+    /// first.
+    /// </summary>
     public long RefusesFrom { get; private set; } = long.MaxValue;
 
     /// <summary>This master's epoch while it has a lease; see <see cref="MasterEpoch"/>. 0: there is no quorum.</summary>
     public long Epoch { get; private set; } = epoch;
 
-    /// <summary>The oldest slot map version with which the master may serve. Once a majority has accepted a map, every later majority of grants names it. A map that only a minority has accepted may be dropped, and later grants then stop naming it.</summary>
+    /// <summary>
+    /// The oldest slot map version with which the master may serve. Once a majority has accepted a map, every later majority of grants names it. A map that
+    /// only a minority has accepted may be dropped, and later grants then stop naming it.
+    /// </summary>
     public long SlotMap { get; private set; }
 
     /// <summary>See <see cref="LeaseRequest.Establishes"/>.</summary>
@@ -111,7 +123,8 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         var end = MajorityExpiry(now);
         if (SlotMap > 0 && now >= HeldUntil && end > now)
         {
-            // Until now another master may have held the lease, and changed the slot map after some of these grants. So a majority must grant the lease once more.
+            // Until now another master may have held the lease, and changed the slot map after some of these grants. So a majority must grant the lease once
+            // more.
             if (_confirmedFrom is null)
             {
                 _confirmedFrom = _askAt = now + 1;
@@ -131,7 +144,10 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         _askAt = Math.Max(_askAt, Math.Min(AlignedPeriod.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));
     }
 
-    /// <summary>Claims a higher epoch, because another master has had this one or a later one. Not needed while this master holds the lease: the other master then had no majority.</summary>
+    /// <summary>
+    /// Claims a higher epoch, because another master has had this one or a later one. Not needed while this master holds the lease: the other master then had
+    /// no majority.
+    /// </summary>
     private void ClaimHigherEpoch(long taken, long now)
     {
         if (Epoch == 0 || taken < Epoch || now < HeldUntil)

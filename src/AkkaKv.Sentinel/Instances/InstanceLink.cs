@@ -3,8 +3,14 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>A RESP connection to an instance, which sends PING and INFO and reconnects. It records when replies arrived; <see cref="SubjectiveDownDetector"/> decides whether the instance is down.</summary>
-/// <remarks>An unanswered PING keeps its timestamp across reconnections, so a process that accepts connections but never answers (stopped, hung, half-open) counts as silent. After half of down-after the connection is replaced, because the connection may be broken rather than the instance.</remarks>
+/// <summary>
+/// A RESP connection to an instance, which sends PING and INFO and reconnects. It records when replies arrived; <see cref="SubjectiveDownDetector"/> decides
+/// whether the instance is down.
+/// </summary>
+/// <remarks>
+/// An unanswered PING keeps its timestamp across reconnections, so a process that accepts connections but never answers (stopped, hung, half-open) counts as
+/// silent. After half of down-after the connection is replaced, because the connection may be broken rather than the instance.
+/// </remarks>
 internal sealed class InstanceLink
 {
     /// <summary>A node of this cluster learns the id within a second of its start; one that takes longer belongs to another, or is cut off.</summary>
@@ -154,7 +160,10 @@ internal sealed class InstanceLink
         RequestInfo();
     }
 
-    /// <summary>Checks the cluster id from an INFO reply, and returns whether the node belongs to this cluster. While a node of another cluster has the address, the instance counts as silent, and no command that could change that node is sent.</summary>
+    /// <summary>
+    /// Checks the cluster id from an INFO reply, and returns whether the node belongs to this cluster. While a node of another cluster has the address, the
+    /// instance counts as silent, and no command that could change that node is sent.
+    /// </summary>
     public bool Identify(string clusterId)
     {
         var own = _monitor.Identity.ClusterId;
@@ -168,7 +177,8 @@ internal sealed class InstanceLink
                 $"The node at {Address} has the cluster id '{clusterId}' and this sentinel '{own}': it counts as down and gets no orders. "
                 + (clusterId == ClusterIds.Pending
                     ? "It is new, has lost its files or is changing its shard. If this lasts, check its cluster.seeds and cluster.secret"
-                    : "To move a node to this cluster on purpose, stop it and remove cluster.json from its directory; its data may then be replaced by this cluster's")));
+                    : "To move a node to this cluster on purpose, stop it and remove cluster.json from its directory; "
+                        + "its data may then be replaced by this cluster's")));
         }
 
         _isForeign = isForeign;

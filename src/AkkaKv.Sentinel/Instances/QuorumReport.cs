@@ -53,7 +53,9 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
             }
         }
 
-        return members.Length == 0 ? null : new QuorumReport(name, epoch, isWhole, members) { IsLoading = isLoading, HasUnmarkedKeys = hasUnmarkedKeys, IsCutOff = isCutOff };
+        return members.Length == 0
+            ? null
+            : new QuorumReport(name, epoch, isWhole, members) { IsLoading = isLoading, HasUnmarkedKeys = hasUnmarkedKeys, IsCutOff = isCutOff };
     }
 
     /// <summary>The value of INFO's field quorum_standing.</summary>

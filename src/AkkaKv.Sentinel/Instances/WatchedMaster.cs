@@ -21,7 +21,10 @@ internal sealed class WatchedMaster : WatchedInstance
     /// <summary>The master's last reported replication offset.</summary>
     public long Offset { get; set; }
 
-    /// <summary>Another sentinel has also named this master, so it belongs to this cluster. An address that only this sentinel has configured may be another cluster's master.</summary>
+    /// <summary>
+    /// Another sentinel has also named this master, so it belongs to this cluster. An address that only this sentinel has configured may be another cluster's
+    /// master.
+    /// </summary>
     public bool IsConfirmed { get; set; }
 
     /// <summary>The node has been seen as a master, so a different role now is a real change and not a configuration mistake.</summary>

@@ -66,7 +66,9 @@ internal sealed class WatchedReplica : WatchedInstance
         }
     }
 
-    /// <summary>The replica's current process has been seen synchronised with its master. The offset cannot show this if the master has had no writes.</summary>
+    /// <summary>
+    /// The replica's current process has been seen synchronised with its master. The offset cannot show this if the master has had no writes.
+    /// </summary>
     public bool HasSynchronized { get; private set; }
 
     /// <summary>The replica has restarted, and has only the data in its files.</summary>

@@ -12,7 +12,10 @@ public enum InstanceRole
     Replica,
 }
 
-/// <summary>The status that an AkkaKv data node pushes to the sentinels whenever it changes: the facts of INFO replication, without polling. Redis servers never send it.</summary>
+/// <summary>
+/// The status that an AkkaKv data node pushes to the sentinels whenever it changes: the facts of INFO replication, without polling. Redis servers never send
+/// it.
+/// </summary>
 /// <param name="Address">Where the node listens for clients.</param>
 /// <param name="RunId">The node's run id, 40 hexadecimal digits.</param>
 /// <param name="Role">Its role.</param>

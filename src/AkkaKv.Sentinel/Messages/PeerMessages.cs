@@ -52,14 +52,19 @@ public sealed record SentinelHello(
     /// <summary>A master whose process is proven to have ended (see <see cref="ProcessExitDetector"/>); empty: none.</summary>
     public string EndedRunId { get; init; } = "";
 
-    /// <summary>The replicas that the sender is connected to. A sentinel that lost its state learns of them here if the master is gone or lists others.</summary>
+    /// <summary>
+    /// The replicas that the sender is connected to. A sentinel that lost its state learns of them here if the master is gone or lists others.
+    /// </summary>
     public AddressSet Replicas { get; init; } = AddressSet.Empty;
 
     /// <summary>The last master epoch of the quorum, so that a sentinel that lost its state does not grant it again.</summary>
     public MasterEpoch MasterEpoch { get; init; } = MasterEpoch.None;
 }
 
-/// <summary>The sender is about to become a candidate, and is persisting its own vote. The notice is not binding; it only keeps others from becoming candidates meanwhile, which would split the vote.</summary>
+/// <summary>
+/// The sender is about to become a candidate, and is persisting its own vote. The notice is not binding; it only keeps others from becoming candidates
+/// meanwhile, which would split the vote.
+/// </summary>
 public sealed record CandidacyNotice(string MasterName, string SenderId) : PeerMessage(MasterName, SenderId);
 
 /// <summary>The sender has removed a dead replica on SENTINEL FORGET. Receivers that also see it down remove it too.</summary>
@@ -68,7 +73,10 @@ public sealed record ReplicaForgotten(string MasterName, string SenderId, HostPo
 /// <summary>The sender is a candidate in this epoch and knows the configuration of that config epoch.</summary>
 public sealed record VoteRequest(string MasterName, string SenderId, long Epoch, long ConfigEpoch) : PeerMessage(MasterName, SenderId)
 {
-    /// <summary>The voter need not wait for its lease grant to expire: a user requested the failover, or the master reports following another node, which may hold the lease and may keep it.</summary>
+    /// <summary>
+    /// The voter need not wait for its lease grant to expire: a user requested the failover, or the master reports following another node, which may hold the
+    /// lease and may keep it.
+    /// </summary>
     public bool SparesLease { get; init; }
 }
 

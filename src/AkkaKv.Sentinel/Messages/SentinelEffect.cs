@@ -76,7 +76,10 @@ public sealed record WriteLog(EventLevel Level, string Line) : SentinelEffect;
 /// <summary>Announce a new master to routers and data nodes. This happens as soon as it is decided, before the leader's +switch-master event.</summary>
 public sealed record AnnounceMaster(string MasterName, HostPort Address, long ConfigEpoch) : SentinelEffect;
 
-/// <summary>Announce that the master is about to hand over. Routers hold new requests until they learn the new master, so that none is in flight for the old master to refuse.</summary>
+/// <summary>
+/// Announce that the master is about to hand over. Routers hold new requests until they learn the new master, so that none is in flight for the old master to
+/// refuse.
+/// </summary>
 public sealed record AnnounceHandover(string MasterName) : SentinelEffect;
 
 /// <summary>The data shown by INFO sentinel and SENTINEL GET-MASTER-ADDR-BY-NAME has changed.</summary>
@@ -85,7 +88,9 @@ public sealed record SummaryChanged(MasterSummary Summary) : SentinelEffect;
 /// <summary>Record the timeline of a failover that has succeeded or failed.</summary>
 public sealed record RecordTimeline(FailoverTimeline Timeline) : SentinelEffect;
 
-/// <summary>Run a user's notification-script or client-reconfig-script. The first argument is its path. <see cref="ScriptQueue"/> decides when it runs.</summary>
+/// <summary>
+/// Run a user's notification-script or client-reconfig-script. The first argument is its path. <see cref="ScriptQueue"/> decides when it runs.
+/// </summary>
 public sealed record RunScript(IReadOnlyList<string> Arguments) : SentinelEffect;
 
 /// <summary>End this process at once, with exit code 99: the user asked for it by SENTINEL SIMULATE-FAILURE.</summary>

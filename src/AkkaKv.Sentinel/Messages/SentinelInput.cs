@@ -95,7 +95,9 @@ public sealed record PeerFound(string Id, HostPort Address) : SentinelInput;
 /// <summary>A data node has pushed its status.</summary>
 public sealed record NodeStatusArrived(NodeStatus Status) : SentinelInput;
 
-/// <summary>A busy notice: a data node reports from another thread that it is alive, while its keyspace is occupied by a long command, a large value or loading.</summary>
+/// <summary>
+/// A busy notice: a data node reports from another thread that it is alive, while its keyspace is occupied by a long command, a large value or loading.
+/// </summary>
 /// <param name="Address">Where the node listens for clients.</param>
 /// <param name="RunId">The node's process.</param>
 /// <param name="ForMs">How long the keyspace has been occupied.</param>
@@ -131,5 +133,7 @@ public sealed record IdentityChanged(SentinelIdentity Identity) : SentinelInput;
 /// <summary>SENTINEL SIMULATE-FAILURE: 1 crash after being elected, 2 crash after the promotion, 3 both.</summary>
 public sealed record FailuresSimulated(int Flags) : SentinelInput;
 
-/// <summary>Monitoring ends, by SENTINEL REMOVE or because the host stops. The links are closed, and a last event is published if a user removed the master.</summary>
+/// <summary>
+/// Monitoring ends, by SENTINEL REMOVE or because the host stops. The links are closed, and a last event is published if a user removed the master.
+/// </summary>
 public sealed record WatchEnded(bool IsRemoved) : SentinelInput;

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Tracks the other sentinels: discovers them, processes their hellos (presence, epoch, configuration, down report), and sends its own hello on every change and periodically.</summary>
+/// <summary>
+/// Tracks the other sentinels: discovers them, processes their hellos (presence, epoch, configuration, down report), and sends its own hello on every change
+/// and periodically.
+/// </summary>
 internal sealed class PeerTracker(
     MonitorState monitor, VoterState votes, FailoverMachine failover, ElectionSchedule schedule, ConfigurationSwitch configuration, LeaseGrantor leases)
 {
@@ -103,7 +106,10 @@ internal sealed class PeerTracker(
         YieldTo(hello);
     }
 
-    /// <summary>Adopts a configuration that a node remembers, as if it came in a hello: all sentinels may have lost their state since. An unwatched master is not adopted, because the shard may have been recreated on other nodes.</summary>
+    /// <summary>
+    /// Adopts a configuration that a node remembers, as if it came in a hello: all sentinels may have lost their state since. An unwatched master is not
+    /// adopted, because the shard may have been recreated on other nodes.
+    /// </summary>
     public void OnRecalled(NewerConfigurationReported recalled)
     {
         if (recalled.ConfigEpoch <= monitor.ConfigEpoch || failover.IsRunning || schedule.ActiveLeader() is not null)
@@ -244,7 +250,10 @@ internal sealed class PeerTracker(
         }
     }
 
-    /// <summary>Logs two configurations with the same epoch, which only differing configured addresses can cause. Redis stays silent; here the warning repeats until a failover or the reported roles resolve it.</summary>
+    /// <summary>
+    /// Logs two configurations with the same epoch, which only differing configured addresses can cause. Redis stays silent; here the warning repeats until a
+    /// failover or the reported roles resolve it.
+    /// </summary>
     private void Dispute(SentinelHello hello, PeerSentinel peer)
     {
         if (monitor.Now - _disputeLoggedAt < 10_000)
@@ -271,7 +280,10 @@ internal sealed class PeerTracker(
         }
     }
 
-    /// <summary>With discovered voters, a new sentinel replaces the previous one at its address, as in Redis. The old one would never be marked down, because the new one answers its PINGs.</summary>
+    /// <summary>
+    /// With discovered voters, a new sentinel replaces the previous one at its address, as in Redis. The old one would never be marked down, because the new
+    /// one answers its PINGs.
+    /// </summary>
     private void ForgetFormer(HostPort address)
     {
         while (monitor.Peers.Find(peer => peer.Address == address) is { } former)
@@ -292,7 +304,9 @@ internal sealed class PeerTracker(
         }
     }
 
-    /// <summary>Removes the old entry of a sentinel that came back under a new id before it was marked down. Otherwise it would be listed as down for ever.</summary>
+    /// <summary>
+    /// Removes the old entry of a sentinel that came back under a new id before it was marked down. Otherwise it would be listed as down for ever.
+    /// </summary>
     private void ForgetReplaced()
     {
         if (monitor.Peers.Find(peer => !peer.IsDown && monitor.Peers.Exists(gone => gone.IsDown && gone.Address == peer.Address)) is not { } present)

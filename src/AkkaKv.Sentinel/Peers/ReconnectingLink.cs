@@ -2,7 +2,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>A bare, reconnecting RESP connection, to a Redis Sentinel or for subscribing at an instance. Its owner decides what to send and when it times out.</summary>
+/// <summary>
+/// A bare, reconnecting RESP connection, to a Redis Sentinel or for subscribing at an instance. Its owner decides what to send and when it times out.
+/// </summary>
 internal sealed class ReconnectingLink(MonitorState monitor, HostPort address)
 {
     private const long ReconnectPauseMs = 1_000;

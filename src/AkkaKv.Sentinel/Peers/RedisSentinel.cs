@@ -42,7 +42,9 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
         Ping();
     }
 
-    /// <summary>Sends the PINGs and queries that are due. <paramref name="candidacy"/> is the epoch in which this sentinel asks for votes; 0 for none.</summary>
+    /// <summary>
+    /// Sends the PINGs and queries that are due. <paramref name="candidacy"/> is the epoch in which this sentinel asks for votes; 0 for none.
+    /// </summary>
     public void Maintain(long candidacy)
     {
         Link.Maintain();

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The hello that Redis Sentinels publish on <see cref="Channel"/> of every instance and of each other: the sender's identity and its master configuration. It has eight comma-separated fields: <c>ip,port,runid,current_epoch,master_name,master_ip,master_port,master_config_epoch</c>.</summary>
+/// <summary>
+/// The hello that Redis Sentinels publish on <see cref="Channel"/> of every instance and of each other: the sender's identity and its master configuration. It
+/// has eight comma-separated fields: <c>ip,port,runid,current_epoch,master_name,master_ip,master_port,master_config_epoch</c>.
+/// </summary>
 public sealed record RedisSentinelHello(
     string SenderId, HostPort SenderAddress, long CurrentEpoch, string MasterName, HostPort MasterAddress, long ConfigEpoch)
 {

@@ -2,7 +2,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Talks to the voters that are Redis Sentinels, and to all voters if none are configured. They are discovered on the instances' <c>__sentinel__:hello</c> channel, get hellos there and directly, and are queried by SENTINEL IS-MASTER-DOWN-BY-ADDR. Their messages are translated into ordinary peer messages. Without such voters, no connection is opened.</summary>
+/// <summary>
+/// Talks to the voters that are Redis Sentinels, and to all voters if none are configured. They are discovered on the instances' <c>__sentinel__:hello</c>
+/// channel, get hellos there and directly, and are queried by SENTINEL IS-MASTER-DOWN-BY-ADDR. Their messages are translated into ordinary peer messages.
+/// Without such voters, no connection is opened.
+/// </summary>
 internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, FailoverMachine failover)
 {
     private readonly Dictionary<string, RedisSentinel> _sentinels = new(StringComparer.Ordinal);
@@ -155,7 +159,13 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
 
         if (peer.Hello is { } hello)
         {
-            peer.Hello = hello with { MasterDown = opinion.IsDown, MasterAddress = monitor.Master.Address, Leader = peer.Leader, LeaderEpoch = peer.LeaderEpoch };
+            peer.Hello = hello with
+            {
+                MasterDown = opinion.IsDown,
+                MasterAddress = monitor.Master.Address,
+                Leader = peer.Leader,
+                LeaderEpoch = peer.LeaderEpoch,
+            };
         }
 
         if (askedEpoch != 0)
@@ -277,7 +287,8 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
 
         monitor.Outbox.Add(new WriteLog(
             EventLevel.Warning,
-            $"Sentinel {greeting.SenderId} at {greeting.SenderAddress} watches '{greeting.MasterName}' too and is no declared voter: it can fail over by itself."));
+            $"Sentinel {greeting.SenderId} at {greeting.SenderAddress} watches '{greeting.MasterName}' too and is no declared voter: "
+                + $"it can fail over by itself."));
     }
 
     /// <summary>Warns of another sentinel with this id, from a copied data directory or configuration. The two would never discover each other.</summary>
@@ -290,7 +301,8 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
 
         monitor.Outbox.Add(new WriteLog(
             EventLevel.Warning,
-            $"Another sentinel of '{greeting.MasterName}', at {greeting.SenderAddress}, has the id of this one: start one of them without its data directory, and without a declared id."));
+            $"Another sentinel of '{greeting.MasterName}', at {greeting.SenderAddress}, has the id of this one: start one of them without its data directory, "
+                + $"and without a declared id."));
     }
 
     private RedisSentinel? Find(int number) => number == 0 ? null : _sentinels.Values.FirstOrDefault(sentinel => sentinel.Link.Number == number);

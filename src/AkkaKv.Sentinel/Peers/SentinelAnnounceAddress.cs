@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The address that this sentinel announces to Redis Sentinels. If it listens on all interfaces and has no announce address, it uses the local address of its outgoing connections, as Redis does; loopback only if there is no other.</summary>
+/// <summary>
+/// The address that this sentinel announces to Redis Sentinels. If it listens on all interfaces and has no announce address, it uses the local address of its
+/// outgoing connections, as Redis does; loopback only if there is no other.
+/// </summary>
 internal sealed class SentinelAnnounceAddress(MonitorState monitor)
 {
     private readonly HashSet<HostPort> _told = [];

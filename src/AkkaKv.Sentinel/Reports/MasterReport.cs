@@ -53,8 +53,10 @@ public sealed record MasterReport(
             state.Settings.FailoverTimeoutMs,
             state.Settings.ParallelSyncs,
             string.Join(". ", problems),
-            [InstanceReport.Of(state, master, now), .. state.Replicas.Where(replica => replica.IsAnnounced).Select(replica => InstanceReport.Of(state, replica, now))],
-            [new PeerReport(state.Identity.Id, state.Identity.Address, IsDown: false, master.IsDown), .. state.Peers.Select(peer => PeerReport.Of(peer) with { SilentMs = state.Now - peer.HeardAt })],
+            [InstanceReport.Of(state, master, now),
+                .. state.Replicas.Where(replica => replica.IsAnnounced).Select(replica => InstanceReport.Of(state, replica, now))],
+            [new PeerReport(state.Identity.Id, state.Identity.Address, IsDown: false, master.IsDown),
+                .. state.Peers.Select(peer => PeerReport.Of(peer) with { SilentMs = state.Now - peer.HeardAt })],
             [.. Enumerable.Reverse(state.Timelines).Select(timeline => FailoverReport.Of(timeline, now))])
         {
             DataNodesCounting = master.Quorum?.Members.Count ?? 0,
@@ -92,7 +94,8 @@ public sealed record InstanceReport(HostPort Address, bool IsMaster, bool IsDown
         var silentMs = Math.Max(0, now - (instance.Link.LastOkReplyAt ?? instance.Link.CreatedAt));
         return instance is WatchedReplica replica
             ? new InstanceReport(replica.Address, false, replica.IsDown, replica.MasterLinkUp, replica.Offset, replica.Priority, silentMs)
-            : new InstanceReport(instance.Address, true, instance.IsDown, instance.ReportedRole == InstanceRole.Master, ((WatchedMaster)instance).Offset, 0, silentMs);
+            : new InstanceReport(
+                instance.Address, true, instance.IsDown, instance.ReportedRole == InstanceRole.Master, ((WatchedMaster)instance).Offset, 0, silentMs);
     }
 }
 
@@ -128,6 +131,7 @@ public sealed record FailoverReport(
         var reached = timeline.Phases().Where(phase => phase.At is not null).Select(phase => (phase.Name, At: phase.At!.Value)).ToList();
         var began = (timeline.Manual ? timeline.TriedAt : timeline.LastReplyAt) ?? (reached.Count > 0 ? reached[0].At : now);
         return new FailoverReport(
-            timeline.Epoch, timeline.From, timeline.To, timeline.Manual, timeline.Outcome, now - began, [.. reached.Select(step => (step.Name, step.At - began))]);
+            timeline.Epoch, timeline.From, timeline.To, timeline.Manual, timeline.Outcome, now - began,
+            [.. reached.Select(step => (step.Name, step.At - began))]);
     }
 }

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Checks script options in SENTINEL SET. Setting a script lets a client run a program, so it is denied unless deny-scripts-reconfig is off. The file must exist and be executable.</summary>
+/// <summary>
+/// Checks script options in SENTINEL SET. Setting a script lets a client run a program, so it is denied unless deny-scripts-reconfig is off. The file must
+/// exist and be executable.
+/// </summary>
 internal static class ScriptOptions
 {
     private const string Denied =

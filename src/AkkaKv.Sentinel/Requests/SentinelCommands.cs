@@ -7,7 +7,10 @@ public static class SentinelCommands
 {
     private const string NoSuchMaster = "ERR No such master with that name";
 
-    /// <summary>Executes or routes a subcommand. If the request is invalid or answered here, writes the reply and returns null. Otherwise returns the subcommand and the masters whose monitors answer it with <see cref="MasterCommands"/>.</summary>
+    /// <summary>
+    /// Executes or routes a subcommand. If the request is invalid or answered here, writes the reply and returns null. Otherwise returns the subcommand and the
+    /// masters whose monitors answer it with <see cref="MasterCommands"/>.
+    /// </summary>
     public static SentinelRoute? ExecuteOrRoute(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
     {
         if (request.Count < 2)

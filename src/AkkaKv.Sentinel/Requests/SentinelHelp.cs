@@ -30,5 +30,6 @@ internal static class SentinelHelp
     }
 
     // CONFIG and FAILOVER have two forms in one row; the second form's syntax is among the summary lines.
-    private static bool IsSyntax(string line) => line.StartsWith("CONFIG GET", StringComparison.Ordinal) || line.StartsWith("FAILOVER ", StringComparison.Ordinal);
+    private static bool IsSyntax(string line) =>
+        line.StartsWith("CONFIG GET", StringComparison.Ordinal) || line.StartsWith("FAILOVER ", StringComparison.Ordinal);
 }

@@ -8,9 +8,11 @@ public static class SentinelPortTable
 {
     private static readonly FrozenSet<string> Shared = FrozenSet.Create(
         StringComparer.Ordinal,
-        "acl|cat", "acl|deluser", "acl|dryrun", "acl|genpass", "acl|getuser", "acl|help", "acl|list", "acl|load", "acl|log", "acl|save", "acl|setuser", "acl|users", "acl|whoami",
+        "acl|cat", "acl|deluser", "acl|dryrun", "acl|genpass", "acl|getuser", "acl|help", "acl|list", "acl|load", "acl|log", "acl|save", "acl|setuser",
+        "acl|users", "acl|whoami",
         "auth",
-        "client|getname", "client|getredir", "client|help", "client|id", "client|info", "client|kill", "client|list", "client|no-evict", "client|setinfo", "client|setname",
+        "client|getname", "client|getredir", "client|help", "client|id", "client|info", "client|kill", "client|list", "client|no-evict", "client|setinfo",
+        "client|setname",
         "client|trackinginfo",
         "command", "command|count", "command|docs", "command|getkeys", "command|getkeysandflags", "command|help", "command|info", "command|list",
         "hello", "info", "ping", "psubscribe", "publish", "punsubscribe", "role", "shutdown", "subscribe", "unsubscribe");

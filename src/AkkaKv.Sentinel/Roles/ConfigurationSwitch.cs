@@ -2,12 +2,18 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Switches to a new master address, at the end of this sentinel's failover or on learning of a newer configuration. Links and their state are kept, so monitoring has no gap.</summary>
+/// <summary>
+/// Switches to a new master address, at the end of this sentinel's failover or on learning of a newer configuration. Links and their state are kept, so
+/// monitoring has no gap.
+/// </summary>
 internal sealed class ConfigurationSwitch(MonitorState monitor)
 {
     /// <summary>Makes another address the master.</summary>
     /// <param name="address">The new master's address.</param>
-    /// <param name="keepsFormer">False if no other sentinel ever named the former master. It and its replicas may then belong to another cluster and are dropped, because making them replicas of this cluster's master would destroy their data.</param>
+    /// <param name="keepsFormer">
+    /// False if no other sentinel ever named the former master. It and its replicas may then belong to another cluster and are dropped, because making them
+    /// replicas of this cluster's master would destroy their data.
+    /// </param>
     public void SwitchTo(HostPort address, bool keepsFormer = true)
     {
         var former = monitor.Master;

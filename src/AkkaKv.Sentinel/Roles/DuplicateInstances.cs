@@ -1,7 +1,13 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Removes duplicate entries for a node that is watched under both its configured name and its reported address. Otherwise one entry would be ordered to follow the other, and a master that follows itself accepts no writes.</summary>
-/// <remarks>Duplicates are identified by run id, which is random and new at every start, and never by DNS, which may be stale. The reported entry is kept, because it would be rediscovered, and because all sentinels get the same reports.</remarks>
+/// <summary>
+/// Removes duplicate entries for a node that is watched under both its configured name and its reported address. Otherwise one entry would be ordered to follow
+/// the other, and a master that follows itself accepts no writes.
+/// </summary>
+/// <remarks>
+/// Duplicates are identified by run id, which is random and new at every start, and never by DNS, which may be stale. The reported entry is kept, because it
+/// would be rediscovered, and because all sentinels get the same reports.
+/// </remarks>
 internal sealed class DuplicateInstances(MonitorState monitor)
 {
     /// <summary>Removes the duplicates. Call only while no failover runs, because a failover may have chosen one of them.</summary>

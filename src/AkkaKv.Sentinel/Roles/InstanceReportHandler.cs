@@ -40,7 +40,8 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
             Apply(monitor.Master, InfoReport.From(status), monitor.Now);
             return;
         }
-        if ((status.Role == InstanceRole.Replica && status.MasterAddress == monitor.Master.Address) || IsOfForgottenShard(status) || IsFormerMaster(status) || HasMissedFailover(status))
+        if ((status.Role == InstanceRole.Replica && status.MasterAddress == monitor.Master.Address) || IsOfForgottenShard(status) || IsFormerMaster(status)
+            || HasMissedFailover(status))
         {
             MeetReplica(status.Address);
         }
@@ -54,7 +55,9 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
         Apply(replica, InfoReport.From(status), monitor.Now);
     }
 
-    /// <summary>Only a master asks for a lease, and it does so before it reports its role. The promotion and the lease's epoch then share one write to the disk.</summary>
+    /// <summary>
+    /// Only a master asks for a lease, and it does so before it reports its role. The promotion and the lease's epoch then share one write to the disk.
+    /// </summary>
     public void OnLeaseRequest(LeaseRequest request)
     {
         if (failover.Promoted is { } chosen && chosen.RunId == request.RunId && !monitor.InTilt)
@@ -63,16 +66,23 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
         }
     }
 
-    /// <summary>A sentinel that lost its state knows only the declared master, which may be gone. The other members name it, whichever node they follow.</summary>
-    private bool IsOfForgottenShard(NodeStatus status) => monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 } && status.Quorum is { Epoch: > 0 } && SharesQuorumWithMaster(status);
+    /// <summary>
+    /// A sentinel that lost its state knows only the declared master, which may be gone. The other members name it, whichever node they follow.
+    /// </summary>
+    private bool IsOfForgottenShard(NodeStatus status) =>
+        monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 } && status.Quorum is { Epoch: > 0 } && SharesQuorumWithMaster(status);
 
-    /// <summary>A replica that was unknown during a failover still tries to reach a former master, and would never be pointed at the new one. It belongs here if its quorum includes the master, or if it follows a watched node.</summary>
+    /// <summary>
+    /// A replica that was unknown during a failover still tries to reach a former master, and would never be pointed at the new one. It belongs here if its
+    /// quorum includes the master, or if it follows a watched node.
+    /// </summary>
     private bool HasMissedFailover(NodeStatus status) => status is { Role: InstanceRole.Replica, MasterLinkUp: false, MasterAddress: { } followed }
         && (SharesQuorumWithMaster(status) || (!monitor.Master.IsDown && monitor.FindReplica(followed) is not null));
 
     /// <summary>A member that was the master when the sentinels lost their state follows no node, so no master lists it as a replica.</summary>
     private bool IsFormerMaster(NodeStatus status) =>
-        status is { Role: InstanceRole.Master, Quorum: { } report } && SharesQuorumWithMaster(status) && monitor.Master.Quorum?.Members.Contains(report.Name) == true;
+        status is { Role: InstanceRole.Master, Quorum: { } report } && SharesQuorumWithMaster(status)
+            && monitor.Master.Quorum?.Members.Contains(report.Name) == true;
 
     private bool SharesQuorumWithMaster(NodeStatus status) =>
         status.Quorum is { } report && report.Members.Contains(report.Name) && report.Members.Contains(monitor.Master.Address.ToString());
@@ -90,7 +100,10 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
         }
     }
 
-    /// <summary>Applies the master's node timeout only when it changes, so that SENTINEL SET holds until then. It is not persisted, because the master reports it every second.</summary>
+    /// <summary>
+    /// Applies the master's node timeout only when it changes, so that SENTINEL SET holds until then. It is not persisted, because the master reports it every
+    /// second.
+    /// </summary>
     private void TakeNodeTimeout(long timeoutMs)
     {
         if (timeoutMs <= 0 || timeoutMs == _nodeTimeoutMs)

@@ -2,8 +2,15 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Corrects instances whose role differs from the configuration: a former master that returns as a master (+convert-to-slave), a replica of the wrong master (+fix-slave-config), and a configured master that is actually a replica.</summary>
-/// <remarks>A correction based on an old configuration would undo another sentinel's promotion. So it needs recent hellos from a majority of the voters, none of which has a newer configuration or leads a failover. Redis instead waits eight seconds (or failover-timeout). Only an instance that was down or restarted, and so cannot have been promoted since, is corrected without further delay: it must not accept writes.</remarks>
+/// <summary>
+/// Corrects instances whose role differs from the configuration: a former master that returns as a master (+convert-to-slave), a replica of the wrong master
+/// (+fix-slave-config), and a configured master that is actually a replica.
+/// </summary>
+/// <remarks>
+/// A correction based on an old configuration would undo another sentinel's promotion. So it needs recent hellos from a majority of the voters, none of which
+/// has a newer configuration or leads a failover. Redis instead waits eight seconds (or failover-timeout). Only an instance that was down or restarted, and so
+/// cannot have been promoted since, is corrected without further delay: it must not accept writes.
+/// </remarks>
 internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failover, ConfigurationSwitch configuration)
 {
     private const long RepeatMs = 1_000;
@@ -78,15 +85,22 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failo
         monitor.Event(EventLevel.Notice, isMaster ? "+convert-to-slave" : "+fix-slave-config", replica.Details);
     }
 
-    /// <summary>With discovered voters the leader reports no progress while it reconfigures the replicas one by one (parallel-syncs). As in Redis, it has failover-timeout for that.</summary>
+    /// <summary>
+    /// With discovered voters the leader reports no progress while it reconfigures the replicas one by one (parallel-syncs). As in Redis, it has
+    /// failover-timeout for that.
+    /// </summary>
     private bool IsLeadersTurn(WatchedReplica replica) =>
         monitor.Voters.AreDiscovered && monitor.Now - replica.RoleReportedSince <= monitor.Settings.FailoverTimeoutMs;
 
-    /// <summary>If the configured master follows another node although there has been no failover, the configuration is out of date: all sentinels lost their state, or were configured differently. The node that it follows becomes the master.</summary>
+    /// <summary>
+    /// If the configured master follows another node although there has been no failover, the configuration is out of date: all sentinels lost their state, or
+    /// were configured differently. The node that it follows becomes the master.
+    /// </summary>
     private void FollowDeclaredMaster()
     {
         var master = monitor.Master;
-        // A node that was seen as master has handed over since. That needs an election, because sentinels that learn of it at different times would contradict each other.
+        // A node that was seen as master has handed over since. That needs an election, because sentinels that learn of it at different times would contradict
+        // each other.
         if (monitor.ConfigEpoch != 0 || master.WasMaster || master.FollowedAddress is not { } truth || truth == master.Address)
         {
             return;

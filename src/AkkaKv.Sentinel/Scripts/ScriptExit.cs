@@ -8,7 +8,10 @@ public readonly record struct ScriptExit(int Code, int Signal)
     private const int SignalBase = 128;
     private const int SignalMax = 31;
 
-    /// <summary>Decodes .NET's exit code, which is 128 plus the signal number for a killed process, as in shells. A script that exits with such a code looks killed; ssh's 255 and <c>exit -1</c> are not treated as signals.</summary>
+    /// <summary>
+    /// Decodes .NET's exit code, which is 128 plus the signal number for a killed process, as in shells. A script that exits with such a code looks killed;
+    /// ssh's 255 and <c>exit -1</c> are not treated as signals.
+    /// </summary>
     public static ScriptExit Of(int reported) =>
         reported is > SignalBase and <= SignalBase + SignalMax ? new ScriptExit(0, reported - SignalBase) : new ScriptExit(reported, 0);
 }

@@ -1,6 +1,10 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Schedules notification-script and client-reconfig-script by Redis's rules: at most 16 running and 256 queued, dropping the oldest waiting one on overflow. A script that exits with code 1 or by a signal is retried with a doubling delay, ten times in all; one that runs too long is killed. The host runs the processes.</summary>
+/// <summary>
+/// Schedules notification-script and client-reconfig-script by Redis's rules: at most 16 running and 256 queued, dropping the oldest waiting one on overflow. A
+/// script that exits with code 1 or by a signal is retried with a doubling delay, ten times in all; one that runs too long is killed. The host runs the
+/// processes.
+/// </summary>
 public sealed class ScriptQueue
 {
     /// <summary>The maximum number of scripts running at once.</summary>

@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Random back-off between a sentinel's ballots. Each ballot costs every voter an fsync, so slow sentinels that retry quickly would pre-empt each other for ever.</summary>
+/// <summary>
+/// Random back-off between a sentinel's ballots. Each ballot costs every voter an fsync, so slow sentinels that retry quickly would pre-empt each other for
+/// ever.
+/// </summary>
 /// <param name="seed">The random seed.</param>
 internal sealed class BallotBackOff(ulong seed)
 {

@@ -13,7 +13,10 @@ public sealed record DataNodeEvidence(string ShardName, int ShardSize, bool HasQ
     internal int Half => (ShardSize + 1) / 2;
 }
 
-/// <summary>The data nodes' evidence about the cluster's history. Sentinels without state cannot distinguish a new cluster from one whose sentinels lost their disks; the data nodes can.</summary>
+/// <summary>
+/// The data nodes' evidence about the cluster's history. Sentinels without state cannot distinguish a new cluster from one whose sentinels lost their disks;
+/// the data nodes can.
+/// </summary>
 /// <remarks>Time is monotonic milliseconds.</remarks>
 public sealed class DataNodeEvidenceSet
 {
@@ -84,7 +87,10 @@ public sealed class DataNodeEvidenceSet
         return missing.Count == 0 || hasWaited ? null : $"too few data nodes of {string.Join(", ", missing)} have reported whether the cluster is new";
     }
 
-    /// <summary>Why this map cannot be accepted as the newest yet; null if it can. Slots leave a shard only with its cooperation, so any newer map that moved slots is known to a shard that has slots in this map.</summary>
+    /// <summary>
+    /// Why this map cannot be accepted as the newest yet; null if it can. Slots leave a shard only with its cooperation, so any newer map that moved slots is
+    /// known to a shard that has slots in this map.
+    /// </summary>
     public string? ObstacleToRestoring(SlotMap map)
     {
         if (_nodes.Values.Any(node => node.Witness.MapVersion > map.Version))
@@ -93,7 +99,9 @@ public sealed class DataNodeEvidenceSet
         }
 
         var missing = map.Shards.Where((shard, index) => map.HasSlots(index) && !HasTestified(shard)).ToList();
-        return missing.Count == 0 ? null : $"too few data nodes of {string.Join(", ", missing)} have confirmed that version {map.Version} is the newest slot map";
+        return missing.Count == 0
+            ? null
+            : $"too few data nodes of {string.Join(", ", missing)} have confirmed that version {map.Version} is the newest slot map";
     }
 
     private List<DataNodeEvidence> Of(string shard) => [.. _nodes.Values.Select(node => node.Witness).Where(witness => witness.ShardName == shard)];
@@ -102,5 +110,6 @@ public sealed class DataNodeEvidenceSet
 
     /// <summary>A node without a map may have lost its disk, so it counts only when the whole shard is there.</summary>
     private bool HasTestified(string shard) =>
-        Of(shard) is { Count: > 0 } nodes && (nodes.Count(node => node.MapVersion > 0) >= nodes.Max(node => node.Half) || nodes.Count >= nodes.Max(node => node.ShardSize));
+        Of(shard) is { Count: > 0 } nodes
+            && (nodes.Count(node => node.MapVersion > 0) >= nodes.Max(node => node.Half) || nodes.Count >= nodes.Max(node => node.ShardSize));
 }

@@ -2,8 +2,28 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>One sentinel's part in the consensus on the slot map. A map is chosen when a majority of the voters has accepted it, and each map replaces exactly the previous version. So there is one map per version, despite concurrent proposals, lost or late messages, and restarts.</summary>
-/// <remarks><para>The protocol is Paxos for one changing value (Denis Rystsov, "CASPaxos", 2018). A proposer opens a ballot, learns the last accepted map from a majority, and has the majority accept the next map. With nothing to change it proposes the same map again, which is how a restarted sentinel learns it. There is no leader and no log. A voter that accepts a map also promises the proposer's next ballot, so consecutive changes by one sentinel take one round.</para> <para>A sentinel that has never accepted a map is a newcomer: it may have lost its disk, and with it its promises. Its answer counts only when all voters have answered, as they do at a cluster's first start.</para> <para>If the newcomers are a majority, they may include all voters that had accepted the newest map. The map then comes from the data nodes (<see cref="Witnesses"/>), and nothing is chosen until enough of them have reported.</para> <para>Time is monotonic milliseconds.</para></remarks>
+/// <summary>
+/// One sentinel's part in the consensus on the slot map. A map is chosen when a majority of the voters has accepted it, and each map replaces exactly the
+/// previous version. So there is one map per version, despite concurrent proposals, lost or late messages, and restarts.
+/// </summary>
+/// <remarks>
+/// <para>
+/// The protocol is Paxos for one changing value (Denis Rystsov, "CASPaxos", 2018). A proposer opens a ballot, learns the last accepted map from a majority, and
+/// has the majority accept the next map. With nothing to change it proposes the same map again, which is how a restarted sentinel learns it. There is no leader
+/// and no log. A voter that accepts a map also promises the proposer's next ballot, so consecutive changes by one sentinel take one round.
+/// </para>
+/// <para>
+/// A sentinel that has never accepted a map is a newcomer: it may have lost its disk, and with it its promises. Its answer counts only when all voters have
+/// answered, as they do at a cluster's first start.
+/// </para>
+/// <para>
+/// If the newcomers are a majority, they may include all voters that had accepted the newest map. The map then comes from the data nodes
+/// (<see cref="Witnesses"/>), and nothing is chosen until enough of them have reported.
+/// </para>
+/// <para>
+/// Time is monotonic milliseconds.
+/// </para>
+/// </remarks>
 public sealed class SlotMapConsensus
 {
     /// <summary>The ballot timeout. A ballot that takes longer has met a higher ballot, or too few sentinels.</summary>
@@ -406,7 +426,8 @@ public sealed class SlotMapConsensus
         }
 
         // Also for a repeated map: a newcomer that first received it too soon after its start would otherwise stay a newcomer.
-        if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn && _voters.Includes(_myId))
+        if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn
+            && _voters.Includes(_myId))
         {
             Remember(new SlotConsensusState(ballot > _memory.Promised ? ballot : _memory.Promised, ballot, map));
         }

@@ -4,11 +4,13 @@ namespace AkkaKv.Sentinel;
 
 /// <summary>How a sentinel without a cluster id gets one from the data nodes, or creates it.</summary>
 /// <remarks>
-/// Only the voter with the smallest id creates one, and only while every other voter and enough data nodes say that they have none. So a cluster gets one id however its
-/// processes start or are upgraded, and none as long as a voter runs a version without ids. Time is monotonic milliseconds.
+/// Only the voter with the smallest id creates one, and only while every other voter and enough data nodes say that they have none. So a cluster gets one id
+/// however its processes start or are upgraded, and none as long as a voter runs a version without ids. Time is monotonic milliseconds.
 /// </remarks>
 /// <param name="myId">This sentinel.</param>
-/// <param name="voters">The ids of the configured voters, without Redis Sentinels; empty: none are configured, and the sentinels that have announced themselves count instead.</param>
+/// <param name="voters">
+/// The ids of the configured voters, without Redis Sentinels; empty: none are configured, and the sentinels that have announced themselves count instead.
+/// </param>
 public sealed class ClusterIdChoice(string myId, IReadOnlyList<string> voters)
 {
     /// <summary>Processes announce themselves every second, so all live ones have done so within this time.</summary>
@@ -53,5 +55,6 @@ public sealed class ClusterIdChoice(string myId, IReadOnlyList<string> voters)
         return now - _blankSince >= SettleMs;
     }
 
-    private bool IsPending(string sentinelId, long now) => _sentinels.TryGetValue(sentinelId, out var heard) && heard.ClusterId == ClusterIds.Pending && now - heard.At < SilenceMaxMs;
+    private bool IsPending(string sentinelId, long now) =>
+        _sentinels.TryGetValue(sentinelId, out var heard) && heard.ClusterId == ClusterIds.Pending && now - heard.At < SilenceMaxMs;
 }

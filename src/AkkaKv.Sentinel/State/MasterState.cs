@@ -5,7 +5,10 @@ namespace AkkaKv.Sentinel;
 /// <summary>A known sentinel: its id and its client address.</summary>
 public sealed record KnownSentinel(string Id, HostPort Address);
 
-/// <summary>A sentinel's persistent state for one master: the epochs and the vote, which must never go back, and the discovered nodes, which would take time to rediscover. Settings are included only if they were changed at run time.</summary>
+/// <summary>
+/// A sentinel's persistent state for one master: the epochs and the vote, which must never go back, and the discovered nodes, which would take time to
+/// rediscover. Settings are included only if they were changed at run time.
+/// </summary>
 /// <param name="Name">The master's name.</param>
 /// <param name="Address">Where the master is since <paramref name="ConfigEpoch"/>.</param>
 /// <param name="ConfigEpoch">The epoch of that configuration; 0 for the declared one.</param>
@@ -26,7 +29,9 @@ public sealed record MasterState(
     IReadOnlyList<KnownSentinel> Sentinels,
     MasterSettings? RunTimeSettings)
 {
-    /// <summary>The sentinel started without state and does not know yet in which epochs it may have voted. Persisted, so that a restart does not clear it.</summary>
+    /// <summary>
+    /// The sentinel started without state and does not know yet in which epochs it may have voted. Persisted, so that a restart does not clear it.
+    /// </summary>
     public bool MayHaveForgotten { get; init; }
 
     /// <summary>Another sentinel named the same master, or a failover chose it, so it is not a configuration mistake.</summary>

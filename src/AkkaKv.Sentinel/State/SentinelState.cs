@@ -15,7 +15,9 @@ public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Maste
     /// <summary>The sentinel's state in the consensus on the slot map; null without shards.</summary>
     public SlotConsensusState? Slots { get; init; }
 
-    /// <summary>Whether the cluster was created for a restore that has not ended. Start scripts need it, because a cluster that was emptied looks like a new one.</summary>
+    /// <summary>
+    /// Whether the cluster was created for a restore that has not ended. Start scripts need it, because a cluster that was emptied looks like a new one.
+    /// </summary>
     public bool AwaitsRestore { get; init; }
 
     /// <summary>The state of a sentinel that starts for the first time.</summary>

@@ -46,7 +46,9 @@ internal static class SlotConsensusStateCodec
     public static SlotConsensusState Read(JsonElement slots)
     {
         var promised = ReadBallot(slots.GetProperty("promised"));
-        return slots.TryGetProperty("version", out _) ? new SlotConsensusState(promised, ReadBallot(slots.GetProperty("accepted-in")), ReadMap(slots)) : new SlotConsensusState(promised, Ballot.None, null);
+        return slots.TryGetProperty("version", out _)
+            ? new SlotConsensusState(promised, ReadBallot(slots.GetProperty("accepted-in")), ReadMap(slots))
+            : new SlotConsensusState(promised, Ballot.None, null);
     }
 
     /// <exception cref="FormatException">The JSON is not a valid slot map.</exception>
@@ -54,7 +56,8 @@ internal static class SlotConsensusStateCodec
     {
         var shards = slots.GetProperty("shards").EnumerateArray()
             .Select(shard => (shard.GetProperty("name").GetString() ?? "", ReadSpans(shard.GetProperty("slots").GetString() ?? ""))).ToList();
-        return SlotMap.Of(slots.GetProperty("version").GetInt64(), shards, slots.TryGetProperty("moves", out var moves) ? [.. moves.EnumerateArray().Select(ReadMove)] : []);
+        return SlotMap.Of(
+            slots.GetProperty("version").GetInt64(), shards, slots.TryGetProperty("moves", out var moves) ? [.. moves.EnumerateArray().Select(ReadMove)] : []);
     }
 
     private static void WriteMoves(Utf8JsonWriter json, IReadOnlyList<SlotMove> moves)

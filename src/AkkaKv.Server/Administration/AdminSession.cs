@@ -48,7 +48,8 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
                 _clients[address] = client = await RespClient.ConnectAsync(address, tls, deadline.Token).ConfigureAwait(false);
 
                 // Ignore ERR, which means that this node has no password. Sentinels often have none even if data nodes do.
-                if (login.Length > 0 && await client.CallAsync(deadline.Token, login).ConfigureAwait(false) is { IsError: true } refusal && !refusal.Text.StartsWith("ERR", StringComparison.Ordinal))
+                if (login.Length > 0 && await client.CallAsync(deadline.Token, login).ConfigureAwait(false) is { IsError: true } refusal
+                    && !refusal.Text.StartsWith("ERR", StringComparison.Ordinal))
                 {
                     throw new AdminException($"{address}: {refusal.Text}");
                 }

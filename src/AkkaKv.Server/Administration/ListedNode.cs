@@ -30,11 +30,13 @@ internal sealed record ListedNode(string Id, HostPort Address, string[] Flags, s
         [.. (await session.CallAsync(node, "CLUSTER", "NODES").ConfigureAwait(false)).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
 
     /// <summary>Asks a node for its own line.</summary>
-    public static async Task<ListedNode> AskItselfAsync(AdminSession session, HostPort node) => (await AskAsync(session, node).ConfigureAwait(false)).First(one => one.IsMyself);
+    public static async Task<ListedNode> AskItselfAsync(AdminSession session, HostPort node) =>
+        (await AskAsync(session, node).ConfigureAwait(false)).First(one => one.IsMyself);
 
     /// <summary>The given slots that this node owns.</summary>
     public List<SlotRange> Owned(IEnumerable<SlotRange> slots) => SlotRange.Join(
-        slots.SelectMany(_ => Slots, (some, own) => new SlotRange(Math.Max(some.First, own.First), Math.Min(some.Last, own.Last))).Where(both => both.Count > 0));
+        slots.SelectMany(_ => Slots, (some, own) => new SlotRange(Math.Max(some.First, own.First), Math.Min(some.Last, own.Last)))
+            .Where(both => both.Count > 0));
 
     private static ListedNode Parse(string line)
     {
@@ -44,7 +46,8 @@ internal sealed record ListedNode(string Id, HostPort Address, string[] Flags, s
         string address = words[1].Split('@')[0];
         int colon = address.LastIndexOf(':');
         return new ListedNode(
-            words[0], new HostPort(address[..colon], int.Parse(address[(colon + 1)..], CultureInfo.InvariantCulture)), words[2].Split(','), words[3] == "-" ? words[0] : words[3],
+            words[0], new HostPort(address[..colon], int.Parse(address[(colon + 1)..], CultureInfo.InvariantCulture)), words[2].Split(','),
+            words[3] == "-" ? words[0] : words[3],
             [.. words[8..].Where(word => !word.StartsWith('[')).Select(SlotRange.Parse)]);
     }
 }

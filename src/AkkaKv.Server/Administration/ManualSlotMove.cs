@@ -45,7 +45,8 @@ internal sealed class ManualSlotMove(AdminSession session)
     private async Task MoveAsync(HostPort from, List<SlotRange> slots, ListedNode target)
     {
         HashSet<string> earlier = [.. (await MovesAsync().ConfigureAwait(false)).Items.Select(move => move.Field("name"))];
-        await session.CallAsync(from, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", .. slots.SelectMany(range => (string[])[$"{range.First}", $"{range.Last}"]), "NODE", target.Id])
+        await session.CallAsync(
+            from, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", .. slots.SelectMany(range => (string[])[$"{range.First}", $"{range.Last}"]), "NODE", target.Id])
             .ConfigureAwait(false);
         string ranges = string.Join(' ', slots.Select(range => $"{range.First}-{range.Last}"));
         RespValue? own = null;

@@ -4,7 +4,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Administration;
 
-/// <summary>Prepares a data node to be stopped, with the least work: a master hands over to a replica, and a shard that cannot run without the node moves its slots to the other shards.</summary>
+/// <summary>
+/// Prepares a data node to be stopped, with the least work: a master hands over to a replica, and a shard that cannot run without the node moves its slots to
+/// the other shards.
+/// </summary>
 internal sealed class NodeDrain(AdminSession session)
 {
     /// <summary>How long a master pauses writes for a replica to catch up, in milliseconds.</summary>
@@ -59,7 +62,8 @@ internal sealed class NodeDrain(AdminSession session)
 
     private async Task HandOverAsync(ListedNode master, List<ListedNode> replicas)
     {
-        HostPort successor = await ChooseAsync(replicas).ConfigureAwait(false) ?? throw new AdminException($"All replicas of {master.Address} have priority 0. With --shard its slots go to other shards.");
+        HostPort successor = await ChooseAsync(replicas).ConfigureAwait(false)
+            ?? throw new AdminException($"All replicas of {master.Address} have priority 0. With --shard its slots go to other shards.");
         session.Say($"{master.Address} gives its role to {successor}. No slots move.");
         if (!session.MayChange())
         {
@@ -67,7 +71,8 @@ internal sealed class NodeDrain(AdminSession session)
         }
 
         await session.CallAsync(master.Address, "FAILOVER", "TO", successor.Host, $"{successor.Port}", "TIMEOUT", HandoverMaxMs).ConfigureAwait(false);
-        if (!await session.FollowAsync(async () => (await ListedNode.AskItselfAsync(session, successor).ConfigureAwait(false)).IsMaster ? null : "handing over").ConfigureAwait(false))
+        if (!await session.FollowAsync(async () => (await ListedNode.AskItselfAsync(session, successor).ConfigureAwait(false)).IsMaster ? null : "handing over")
+            .ConfigureAwait(false))
         {
             throw new AdminException($"{successor} has not taken over. The log of {master.Address} says why.");
         }
@@ -81,7 +86,8 @@ internal sealed class NodeDrain(AdminSession session)
         (HostPort? Address, long Priority) best = (null, long.MaxValue);
         foreach (ListedNode replica in replicas)
         {
-            if (long.TryParse((await InfoAsync(replica, "replication").ConfigureAwait(false)).GetValueOrDefault("slave_priority"), out long priority) && priority > 0 && priority < best.Priority)
+            if (long.TryParse((await InfoAsync(replica, "replication").ConfigureAwait(false)).GetValueOrDefault("slave_priority"), out long priority)
+                && priority > 0 && priority < best.Priority)
             {
                 best = (replica.Address, priority);
             }
@@ -109,7 +115,8 @@ internal sealed class NodeDrain(AdminSession session)
         if (!await session.FollowAsync(() => ProgressAsync(master.Address, earlier)).ConfigureAwait(false))
         {
             await session.CallAsync(master.Address, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);
-            throw new AdminException("No more slots move, and the shard keeps those that are left. The other shards may be pinned, or one of them has no master.");
+            throw new AdminException(
+                "No more slots move, and the shard keeps those that are left. The other shards may be pinned, or one of them has no master.");
         }
         session.Say($"The shard has no slots any more. {string.Join(", ", shard.Select(one => one.Address))} can be stopped.");
     }

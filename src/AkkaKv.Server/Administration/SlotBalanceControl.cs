@@ -4,7 +4,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Administration;
 
-/// <summary>Controls automatic slot balancing. Each sentinel has its own copy of these settings, and any of them can start a move, so changes are sent to all.</summary>
+/// <summary>
+/// Controls automatic slot balancing. Each sentinel has its own copy of these settings, and any of them can start a move, so changes are sent to all.
+/// </summary>
 /// <param name="session">The command's connections and output.</param>
 /// <param name="sentinel">Any sentinel.</param>
 internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel)
@@ -77,7 +79,8 @@ internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel
         }
 
         var failures = new List<string>();
-        foreach (HostPort one in others.Items.Select(other => new HostPort(other.Field("ip"), int.Parse(other.Field("port"), CultureInfo.InvariantCulture))).Prepend(sentinel))
+        foreach (HostPort one in others.Items.Select(other => new HostPort(other.Field("ip"), int.Parse(other.Field("port"), CultureInfo.InvariantCulture)))
+            .Prepend(sentinel))
         {
             try
             {

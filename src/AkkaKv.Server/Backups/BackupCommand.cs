@@ -16,7 +16,8 @@ internal sealed class BackupCommand
     private readonly StoreOption _store;
     private readonly Option<string?> _maxPause = new("--max-pause")
     {
-        Description = "How long masters may delay replies, so that all shards are taken at one moment. It must exceed two round trips to them; with 0, shards may be taken at different moments.",
+        Description = "How long masters may delay replies, so that all shards are taken at one moment. It must exceed two round trips to them; "
+            + "with 0, shards may be taken at different moments.",
         HelpName = "duration",
         DefaultValueFactory = _ => $"{new RecorderOptions().HoldMs}ms",
     };
@@ -39,19 +40,34 @@ internal sealed class BackupCommand
 
     private void AddCreate()
     {
-        var retention = new Option<string?>("--retention") { Description = "Afterwards delete the single backups that are older than this.", HelpName = "duration" };
-        var command = new Command("create", "Back up all shards as of one moment, with functions, search indexes and users.") { _archive, retention, _maxPause };
+        var retention = new Option<string?>("--retention")
+        {
+            Description = "Afterwards delete the single backups that are older than this.",
+            HelpName = "duration",
+        };
+        var command = new Command("create", "Back up all shards as of one moment, with functions, search indexes and users.")
+        {
+            _archive,
+            retention,
+            _maxPause,
+        };
         var from = new ServerOptions(command, "--from");
         Add(command, "Interrupted. No backup was added.", async run =>
         {
             var options = new ArchiveOptions { RetentionMs = TimeText.ReadDuration(run.Arguments, retention) };
-            return JobResults.Of(await BackupJob.CreateAsync(run.Loop, from.Read(run.Arguments), OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop));
+            return JobResults.Of(
+                await BackupJob.CreateAsync(run.Loop, from.Read(run.Arguments), OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop));
         });
     }
 
     private void AddFollow()
     {
-        var retention = new Option<string?>("--retention") { Description = "How far back times stay restorable.", HelpName = "duration", DefaultValueFactory = _ => "7d" };
+        var retention = new Option<string?>("--retention")
+        {
+            Description = "How far back times stay restorable.",
+            HelpName = "duration",
+            DefaultValueFactory = _ => "7d",
+        };
         var command = new Command("follow", "Archive every write until stopped, so that any time can be restored.") { _archive, retention, _maxPause };
         var metrics = new MetricsOption(command, "akkakv_backup");
         var from = new ServerOptions(command, "--from");
@@ -61,7 +77,8 @@ internal sealed class BackupCommand
             using var port = metrics.Open(run);
             try
             {
-                await BackupJob.FollowAsync(run.Loop, run.WatchCertificates(from.Read(run.Arguments)), OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop);
+                await BackupJob.FollowAsync(
+                    run.Loop, run.WatchCertificates(from.Read(run.Arguments)), OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop);
             }
             catch (OperationCanceledException) when (run.Stop.IsCancellationRequested)
             {
@@ -79,7 +96,9 @@ internal sealed class BackupCommand
     private IArchiveStore OpenExisting(JobRun run)
     {
         var store = OpenStore(run);
-        return store is DirectoryStore && !Directory.Exists(store.Location) ? throw new BackupException(BackupFailureKind.Usage, $"There is no directory {store.Location}") : store;
+        return store is DirectoryStore && !Directory.Exists(store.Location)
+            ? throw new BackupException(BackupFailureKind.Usage, $"There is no directory {store.Location}")
+            : store;
     }
 
     private RecorderOptions ReadRecorderOptions(JobRun run) => TimeText.ReadDuration(run.Arguments, _maxPause) is { } holdMs and <= HoldMaxMs

@@ -9,7 +9,10 @@ namespace AkkaKv.Server.Backups;
 internal sealed class CopyCommand
 {
     private readonly Option<bool> _replace = new("--replace") { Description = "Delete the target's keys first." };
-    private readonly Option<bool> _cutover = new("--cutover") { Description = "Cut over as soon as the copy has caught up: pause the source's writes, compare the data, and end." };
+    private readonly Option<bool> _cutover = new("--cutover")
+    {
+        Description = "Cut over as soon as the copy has caught up: pause the source's writes, compare the data, and end.",
+    };
     private readonly Option<string?> _pause = new("--pause")
     {
         Description = "How long the source's writes stay paused after the cutover, while clients are pointed at the target.",
@@ -17,9 +20,19 @@ internal sealed class CopyCommand
         DefaultValueFactory = _ => "5m",
     };
 
-    private readonly Option<string?> _workDirectory = new("--work-dir") { Description = "Where the source's snapshots and writes are buffered. The default is akkakv-copy-HOST-PORT, after --to.", HelpName = "directory" };
-    private readonly Option<bool> _promote = new("--promote") { Description = "The source is lost: make the target an ordinary cluster with the data that it has." };
-    private readonly Option<bool> _force = new("--force") { Description = "With --promote: even if the target lacks some slots' keys. With --replace: even if a standby's source seems to have lost its data." };
+    private readonly Option<string?> _workDirectory = new("--work-dir")
+    {
+        Description = "Where the source's snapshots and writes are buffered. The default is akkakv-copy-HOST-PORT, after --to.",
+        HelpName = "directory",
+    };
+    private readonly Option<bool> _promote = new("--promote")
+    {
+        Description = "The source is lost: make the target an ordinary cluster with the data that it has.",
+    };
+    private readonly Option<bool> _force = new("--force")
+    {
+        Description = "With --promote: even if the target lacks some slots' keys. With --replace: even if a standby's source seems to have lost its data.",
+    };
     private readonly Command _command;
     private readonly MetricsOption _metrics;
     private readonly ServerOptions _from;
@@ -27,13 +40,15 @@ internal sealed class CopyCommand
 
     private CopyCommand()
     {
-        _command = new Command("copy", "Keep a live copy of Redis, Valkey or AkkaKv. A running copy cuts over at SIGUSR1, or when the line \"cutover\" is piped to it.")
+        _command = new Command(
+            "copy", "Keep a live copy of Redis, Valkey or AkkaKv. A running copy cuts over at SIGUSR1, or when the line \"cutover\" is piped to it.")
         {
             _replace, _cutover, _pause, _workDirectory, _promote, _force,
         };
         _metrics = new MetricsOption(_command, "akkakv_copy");
         (_from, _to) = (new ServerOptions(_command, "--from"), new ServerOptions(_command, "--to"));
-        JobRun.Attach(_command, "Interrupted without a cutover. Run the same command to go on.", run => run.Arguments.GetValue(_promote) ? PromoteAsync(run) : CopyAsync(run));
+        JobRun.Attach(_command, "Interrupted without a cutover. Run the same command to go on.",
+            run => run.Arguments.GetValue(_promote) ? PromoteAsync(run) : CopyAsync(run));
     }
 
     public static Command Create() => new CopyCommand()._command;

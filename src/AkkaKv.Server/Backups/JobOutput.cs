@@ -5,7 +5,10 @@ using AkkaKv.Node;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary>What a job prints: its result on standard output, its log and progress on standard error. With <c>--json</c>, progress and result are one object per line on standard output.</summary>
+/// <summary>
+/// What a job prints: its result on standard output, its log and progress on standard error. With <c>--json</c>, progress and result are one object per line on
+/// standard output.
+/// </summary>
 internal sealed class JobOutput(bool isJson) : ILog
 {
     private const string EraseLine = "\r\e[K";
@@ -83,7 +86,8 @@ internal sealed class JobOutput(bool isJson) : ILog
     }
 
     private void Log(string level, string format, object?[] arguments) => WriteLine(
-        Console.Error, $"{UnixTime.Format(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds())} {level}{(arguments.Length == 0 ? format : string.Format(CultureInfo.InvariantCulture, format, arguments))}");
+        Console.Error, $"{UnixTime.Format(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds())} "
+            + $"{level}{(arguments.Length == 0 ? format : string.Format(CultureInfo.InvariantCulture, format, arguments))}");
 
     private void WriteEvent(string name, JsonObject fields)
     {

@@ -18,9 +18,17 @@ internal static class JobResults
             $"Backed up {Count(report.Shards, "shard")} and {Count(report.Users, "user")} as of {Time(report.TimeMs)}, {HumanSize.Format(report.StoredBytes)}.",
             .. If(!report.IsOrdered, Unordered),
         ],
-        () => new() { ["time"] = Time(report.TimeMs), ["shards"] = report.Shards, ["users"] = report.Users, ["bytes"] = report.StoredBytes, ["is_ordered"] = report.IsOrdered });
+        () => new()
+        {
+            ["time"] = Time(report.TimeMs),
+            ["shards"] = report.Shards,
+            ["users"] = report.Users,
+            ["bytes"] = report.StoredBytes,
+            ["is_ordered"] = report.IsOrdered,
+        });
 
-    public static JobResult OfStoppedFollower(long untilMs) => new([$"Stopped. The archive reaches until {Time(untilMs)}."], () => new() { ["time"] = Time(untilMs) });
+    public static JobResult OfStoppedFollower(long untilMs) =>
+        new([$"Stopped. The archive reaches until {Time(untilMs)}."], () => new() { ["time"] = Time(untilMs) });
 
     public static JobResult Of(ArchiveListing listing)
     {
@@ -61,7 +69,8 @@ internal static class JobResults
 
     public static JobResult Of(VerifyReport report) => new(
         [
-            .. If(report.Leftovers.Count > 0, $"No backup needs {Count(report.Leftovers.Count, "path")} of interrupted or running jobs, such as {report.Leftovers.FirstOrDefault()}."),
+            .. If(report.Leftovers.Count > 0,
+                $"No backup needs {Count(report.Leftovers.Count, "path")} of interrupted or running jobs, such as {report.Leftovers.FirstOrDefault()}."),
             .. report.Problems,
             report switch
             {
@@ -70,13 +79,21 @@ internal static class JobResults
                 _ => $"The archive is intact: {Count(report.Files, "file")}, {HumanSize.Format(report.Bytes)}, {Count(report.Points, "restore point")}.",
             },
         ],
-        () => new() { ["files"] = report.Files, ["bytes"] = report.Bytes, ["points"] = report.Points, ["problems"] = Array(report.Problems), ["leftovers"] = Array(report.Leftovers) },
+        () => new()
+        {
+            ["files"] = report.Files,
+            ["bytes"] = report.Bytes,
+            ["points"] = report.Points,
+            ["problems"] = Array(report.Problems),
+            ["leftovers"] = Array(report.Leftovers),
+        },
         report is { IsIntact: true, Points: > 0 } ? 0 : (int)BackupFailureKind.Damaged);
 
     public static JobResult Of(RestoreReport report) => new(
         [
             $"{(report.IsDryRun ? "Would restore" : "Restored")} {Count(report.SourceShards, report.TimeMs is null ? "file" : "shard")}"
-                + $"{(report.TimeMs is null ? "" : $" as of {Time(report.TimeMs)}")}{(report.EndsBeforeFlush ? ", just before the flush," : "")} into {Count(report.TargetShards, "shard")}: "
+                + $"{(report.TimeMs is null ? "" : $" as of {Time(report.TimeMs)}")}{(report.EndsBeforeFlush ? ", just before the flush," : "")} into "
+                + $"{Count(report.TargetShards, "shard")}: "
                 + $"{Count(report.BaseKeys, "key")} from snapshots and {Count(report.LogWrites, "later write")}.",
             .. If(report.ExpiredKeys > 0, $"Left out: {Count(report.ExpiredKeys, "expired key")}."),
             .. If(report.Libraries > 0, $"Function libraries: {report.Libraries}."),
@@ -115,10 +132,18 @@ internal static class JobResults
                     ? "The source takes writes again, and they are no longer copied."
                     : $"The source's writes are paused until {Time(report.PausedUntilMs)}. Point all clients at the target before then.",
             ],
-            () => new() { ["is_cut_over"] = true, ["keys"] = report.Keys, ["digest"] = report.Digest, ["paused_until"] = Time(report.PausedUntilMs), ["paused_for_ms"] = report.PausedForMs })
+            () => new()
+            {
+                ["is_cut_over"] = true,
+                ["keys"] = report.Keys,
+                ["digest"] = report.Digest,
+                ["paused_until"] = Time(report.PausedUntilMs),
+                ["paused_for_ms"] = report.PausedForMs,
+            })
         : new(
             [
-                $"Stopped without a cutover. The target {(report.CompleteUntilMs is null ? "is incomplete" : $"has the writes until {Time(report.CompleteUntilMs)}")}.",
+                $"Stopped without a cutover. "
+                    + $"The target {(report.CompleteUntilMs is null ? "is incomplete" : $"has the writes until {Time(report.CompleteUntilMs)}")}.",
                 "Run the same command to go on, or 'akkakv copy --promote' to use the target without its source.",
             ],
             () => new() { ["is_cut_over"] = false, ["time"] = Time(report.CompleteUntilMs) });

@@ -10,7 +10,9 @@ using AkkaKv.Server.CommandLine;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary>One run of <c>backup</c>, <c>restore</c> or <c>copy</c> on the real machine: signals stop it, its progress is shown, and its failure becomes an exit code.</summary>
+/// <summary>
+/// One run of <c>backup</c>, <c>restore</c> or <c>copy</c> on the real machine: signals stop it, its progress is shown, and its failure becomes an exit code.
+/// </summary>
 internal sealed record JobRun(ParseResult Arguments, JobEventLoop Loop, JobProgress Progress, CancellationToken Stop)
 {
     private readonly List<CertificateReloader> _certificates = [];

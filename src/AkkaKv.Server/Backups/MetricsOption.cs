@@ -13,7 +13,11 @@ namespace AkkaKv.Server.Backups;
 /// <summary><c>--metrics</c>: an HTTP port with the lag of a job that runs until it is stopped.</summary>
 internal sealed class MetricsOption
 {
-    private readonly Option<string?> _address = new("--metrics") { Description = "Serve the lag for Prometheus at /metrics on this address.", HelpName = "host:port" };
+    private readonly Option<string?> _address = new("--metrics")
+    {
+        Description = "Serve the lag for Prometheus at /metrics on this address.",
+        HelpName = "host:port",
+    };
     private readonly string _prefix;
 
     public MetricsOption(Command command, string prefix)
@@ -38,7 +42,8 @@ internal sealed class MetricsOption
         var startedAtMs = run.Loop.Machine.Clock.UnixMs();
         try
         {
-            return new HttpPort(address.Host, address.Port, path => run.Loop.RunAsync(() => Task.FromResult(path == "/metrics" ? Describe(run, startedAtMs) : HttpResponse.Text(404, "See /metrics"))));
+            return new HttpPort(address.Host, address.Port,
+                path => run.Loop.RunAsync(() => Task.FromResult(path == "/metrics" ? Describe(run, startedAtMs) : HttpResponse.Text(404, "See /metrics"))));
         }
         catch (Exception e) when (e is SocketException or PortException or FormatException)
         {

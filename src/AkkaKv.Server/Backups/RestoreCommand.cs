@@ -10,15 +10,24 @@ internal static class RestoreCommand
 {
     public static Command Create()
     {
-        var source = new Argument<string[]>("SOURCE") { Description = "An archive (a directory or s3://bucket/prefix), RDB files, or a directory of them.", Arity = ArgumentArity.OneOrMore };
-        var at = new Option<string?>("--at") { Description = "The time to restore, as 2026-03-01T14:05:09Z or Unix time. The default is the newest.", HelpName = "time" };
+        var source = new Argument<string[]>("SOURCE")
+        {
+            Description = "An archive (a directory or s3://bucket/prefix), RDB files, or a directory of them.",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var at = new Option<string?>("--at")
+        {
+            Description = "The time to restore, as 2026-03-01T14:05:09Z or Unix time. The default is the newest.",
+            HelpName = "time",
+        };
         var replace = new Option<bool>("--replace") { Description = "Delete the target's keys first; with --match, only those that match." };
         var dryRun = new Option<bool>("--dry-run") { Description = "Check the files and the target, say what would happen, and change nothing." };
         var match = new Option<string?>("--match") { Description = "Restore only the keys that match a pattern of SCAN.", HelpName = "pattern" };
         var command = new Command("restore", "Write a backup into a cluster with any number of shards.") { source, at, replace, dryRun, match };
         var store = new StoreOption(command);
         var to = new ServerOptions(command, "--to");
-        return JobRun.Attach(command, "Interrupted. If anything was written, the target has a key akkakv:restore-incomplete:* on each shard. Run the same command again.", async run =>
+        return JobRun.Attach(command,
+            "Interrupted. If anything was written, the target has a key akkakv:restore-incomplete:* on each shard. Run the same command again.", async run =>
         {
             var (parsed, sources) = (run.Arguments, run.Arguments.GetRequiredValue(source));
             var files = FindFiles(sources);
@@ -37,7 +46,8 @@ internal static class RestoreCommand
     }
 
     private static long ReadTime(string text) =>
-        TimeText.ParseTime(text) ?? throw new BackupException(BackupFailureKind.Usage, $"--at: expected a time such as 2026-03-01T14:05:09Z, or Unix time, found '{text}'");
+        TimeText.ParseTime(text) ?? throw new BackupException(
+            BackupFailureKind.Usage, $"--at: expected a time such as 2026-03-01T14:05:09Z, or Unix time, found '{text}'");
 
     /// <summary>The RDB files that the arguments name; none for an archive.</summary>
     private static List<string> FindFiles(string[] sources)
@@ -62,7 +72,8 @@ internal static class RestoreCommand
             }
 
             return entries.FirstOrDefault(entry => entry.Extension != ".rdb") is { } other
-                ? throw new BackupException(BackupFailureKind.Usage, $"{other.FullName} is not an RDB file. Name the RDB files one by one. For an append-only file, start a server on it and use akkakv copy")
+                ? throw new BackupException(BackupFailureKind.Usage,
+                    $"{other.FullName} is not an RDB file. Name the RDB files one by one. For an append-only file, start a server on it and use akkakv copy")
                 : [.. entries.Select(entry => entry.FullName).Order(StringComparer.Ordinal)];
         }
 

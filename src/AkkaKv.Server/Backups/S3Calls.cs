@@ -18,7 +18,9 @@ internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeS
     public string Bucket => bucket;
 
     public static MemoryStream AsStream(ReadOnlyMemory<byte> bytes) =>
-        MemoryMarshal.TryGetArray(bytes, out var array) ? new MemoryStream(array.Array!, array.Offset, array.Count, writable: false) : new MemoryStream(bytes.ToArray());
+        MemoryMarshal.TryGetArray(bytes, out var array)
+            ? new MemoryStream(array.Array!, array.Offset, array.Count, writable: false)
+            : new MemoryStream(bytes.ToArray());
 
     public async Task<T> RunAsync<T>(string verb, string key, long bytes, CancellationToken stop, Func<AmazonS3Client, CancellationToken, Task<T>> call)
     {
@@ -47,12 +49,16 @@ internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeS
     private static (BackupFailureKind Failure, string Reason) Explain(Exception error) => error switch
     {
         OperationCanceledException or TimeoutException => (BackupFailureKind.Unreachable, "the server does not answer"),
-        _ when error.GetBaseException() is AuthenticationException tls => (BackupFailureKind.Denied, $"TLS has failed ({tls.Message.TrimEnd('.')}). Check the endpoint, or name its CA in SSL_CERT_FILE"),
+        _ when error.GetBaseException() is AuthenticationException tls =>
+            (BackupFailureKind.Denied, $"TLS has failed ({tls.Message.TrimEnd('.')}). Check the endpoint, or name its CA in SSL_CERT_FILE"),
         AmazonServiceException refusal => Explain(refusal),
-        AmazonClientException when error.Message.Contains("RegionEndpoint", StringComparison.Ordinal) => (BackupFailureKind.Usage, "no region is set. Set AWS_REGION, or name an endpoint"),
-        ProfileNotFoundException or ProcessAWSCredentialException => (BackupFailureKind.Denied, "the AWS profile is missing or gives no credentials. Check AWS_PROFILE"),
+        AmazonClientException when error.Message.Contains("RegionEndpoint", StringComparison.Ordinal) =>
+            (BackupFailureKind.Usage, "no region is set. Set AWS_REGION, or name an endpoint"),
+        ProfileNotFoundException or ProcessAWSCredentialException =>
+            (BackupFailureKind.Denied, "the AWS profile is missing or gives no credentials. Check AWS_PROFILE"),
         AmazonClientException when error.Message.Contains("credentials", StringComparison.OrdinalIgnoreCase) =>
-            (BackupFailureKind.Denied, "no usable AWS credentials were found. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine a role"),
+            (BackupFailureKind.Denied,
+                "no usable AWS credentials were found. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine a role"),
 
         // The SDK throws many other exception types. Treat them as transient, so that a continuous backup survives them.
         _ => (BackupFailureKind.Unreachable, error.Message),
@@ -70,7 +76,8 @@ internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeS
             (_, 501) => (BackupFailureKind.Other, $"{answer}. An archive needs a store with conditional writes (If-None-Match)"),
             ("RequestTimeout" or "IncompleteBody" or "NoSuchUpload" or "QuotaExceeded" or "XMinioAdminBucketQuotaExceeded" or "InternalError" or "SlowDown", _)
                 or (_, 408 or 409 or 429 or >= 500) => (BackupFailureKind.Unreachable, answer),
-            ("ExpiredToken" or "InvalidToken" or "TokenRefreshRequired", _) or (_, 401 or 403) => (BackupFailureKind.Denied, $"{answer}. Check the AWS credentials and their permissions"),
+            ("ExpiredToken" or "InvalidToken" or "TokenRefreshRequired", _) or (_,
+                401 or 403) => (BackupFailureKind.Denied, $"{answer}. Check the AWS credentials and their permissions"),
             _ => (BackupFailureKind.Other, $"{answer} ({refusal.Message.TrimEnd('.')})"),
         };
     }

@@ -39,7 +39,8 @@ internal sealed class S3Store : IArchiveStore, IDisposable
         }
 
         region ??= Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
-        return new S3Store(new S3Calls(() => Connect(endpoint, credentials, region), parts[0], timeout ?? DefaultTimeout), string.Concat(parts[1..].Select(part => $"{part}/")));
+        return new S3Store(new S3Calls(() => Connect(endpoint, credentials, region), parts[0], timeout ?? DefaultTimeout),
+            string.Concat(parts[1..].Select(part => $"{part}/")));
     }
 
     public async Task<FolderEntries> ListAsync(string folder, CancellationToken stop)
@@ -57,11 +58,19 @@ internal sealed class S3Store : IArchiveStore, IDisposable
         return new FolderEntries([.. files.Order(StringComparer.Ordinal)], [.. folders.Distinct().Order(StringComparer.Ordinal)]);
     }
 
-    public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop) => _calls.RunAsync("write", _prefix + name, bytes.Length, stop, async (s3, limit) =>
+    public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop) =>
+        _calls.RunAsync("write", _prefix + name, bytes.Length, stop, async (s3, limit) =>
     {
         try
         {
-            await s3.PutObjectAsync(new PutObjectRequest { BucketName = _calls.Bucket, Key = _prefix + name, InputStream = S3Calls.AsStream(bytes), IfNoneMatch = "*", UseChunkEncoding = false }, limit);
+            await s3.PutObjectAsync(new PutObjectRequest
+            {
+                BucketName = _calls.Bucket,
+                Key = _prefix + name,
+                InputStream = S3Calls.AsStream(bytes),
+                IfNoneMatch = "*",
+                UseChunkEncoding = false,
+            }, limit);
             return true;
         }
         catch (AmazonS3Exception e) when (e.StatusCode == HttpStatusCode.PreconditionFailed)
@@ -72,11 +81,17 @@ internal sealed class S3Store : IArchiveStore, IDisposable
 
     public IUpload BeginUpload(string name) => new S3Upload(_calls, _prefix + name);
 
-    public Task<IDownload?> OpenAsync(string name, long offset, CancellationToken stop) => _calls.RunAsync<IDownload?>("read", _prefix + name, 0, stop, async (s3, limit) =>
+    public Task<IDownload?> OpenAsync(string name, long offset, CancellationToken stop) =>
+        _calls.RunAsync<IDownload?>("read", _prefix + name, 0, stop, async (s3, limit) =>
     {
         try
         {
-            var request = new GetObjectRequest { BucketName = _calls.Bucket, Key = _prefix + name, ByteRange = offset > 0 ? new ByteRange($"bytes={offset}-") : null };
+            var request = new GetObjectRequest
+            {
+                BucketName = _calls.Bucket,
+                Key = _prefix + name,
+                ByteRange = offset > 0 ? new ByteRange($"bytes={offset}-") : null,
+            };
             return new Download(_calls, request.Key, await s3.GetObjectAsync(request, limit), offset);
         }
         catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchKey")
@@ -125,10 +140,17 @@ internal sealed class S3Store : IArchiveStore, IDisposable
 
     private Task<ListObjectsV2Response> ListPageAsync(string prefix, string? delimiter, ListObjectsV2Response? former, CancellationToken stop) =>
         _calls.RunAsync("list", prefix, 0, stop, (s3, limit) =>
-            s3.ListObjectsV2Async(new ListObjectsV2Request { BucketName = _calls.Bucket, Prefix = prefix, Delimiter = delimiter, ContinuationToken = former?.NextContinuationToken }, limit));
+            s3.ListObjectsV2Async(new ListObjectsV2Request
+            {
+                BucketName = _calls.Bucket,
+                Prefix = prefix,
+                Delimiter = delimiter,
+                ContinuationToken = former?.NextContinuationToken,
+            }, limit));
 
     /// <summary>One call for each key, because compatible servers disagree about the checksum that DeleteObjects needs.</summary>
-    private async Task DeleteKeysAsync(IEnumerable<string> keys, CancellationToken stop) => await StoreTasks.MapAsync(keys, key => _calls.RunAsync("delete", key, 0, stop, async (s3, limit) =>
+    private async Task DeleteKeysAsync(IEnumerable<string> keys, CancellationToken stop) =>
+        await StoreTasks.MapAsync(keys, key => _calls.RunAsync("delete", key, 0, stop, async (s3, limit) =>
     {
         try
         {
@@ -147,7 +169,8 @@ internal sealed class S3Store : IArchiveStore, IDisposable
 
         public long Length => offset + response.ContentLength;
 
-        public Task<int> ReadAsync(Memory<byte> buffer, CancellationToken stop) => calls.RunAsync("read", key, Math.Min(buffer.Length, ReadBytesMin), stop, (_, limit) =>
+        public Task<int> ReadAsync(Memory<byte> buffer, CancellationToken stop) =>
+            calls.RunAsync("read", key, Math.Min(buffer.Length, ReadBytesMin), stop, (_, limit) =>
             response.ResponseStream.ReadAtLeastAsync(buffer, Math.Min(buffer.Length, ReadBytesMin), throwOnEndOfStream: false, limit).AsTask());
 
         public void Dispose() => response.Dispose();

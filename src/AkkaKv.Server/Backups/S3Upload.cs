@@ -28,12 +28,21 @@ internal sealed class S3Upload(S3Calls calls, string key) : IUpload
     {
         if (_parts.Count == PartsMax)
         {
-            throw new BackupException(BackupFailureKind.Other, $"s3://{calls.Bucket}/{key} needs more than {PartsMax} parts. Use more shards, or an archive in a directory.");
+            throw new BackupException(
+                BackupFailureKind.Other, $"s3://{calls.Bucket}/{key} needs more than {PartsMax} parts. Use more shards, or an archive in a directory.");
         }
 
         _uploadId ??= (await calls.RunAsync("write", key, 0, stop, (s3, limit) => s3.InitiateMultipartUploadAsync(calls.Bucket, key, limit))).UploadId;
         int number = _parts.Count + 1;
-        var request = new UploadPartRequest { BucketName = calls.Bucket, Key = key, UploadId = _uploadId, PartNumber = number, InputStream = S3Calls.AsStream(part), UseChunkEncoding = false };
+        var request = new UploadPartRequest
+        {
+            BucketName = calls.Bucket,
+            Key = key,
+            UploadId = _uploadId,
+            PartNumber = number,
+            InputStream = S3Calls.AsStream(part),
+            UseChunkEncoding = false,
+        };
         _parts.Add(await calls.RunAsync("write", key, part.Length, stop, async (s3, limit) =>
         {
             try
@@ -68,13 +77,15 @@ internal sealed class S3Upload(S3Calls calls, string key) : IUpload
 
     public Task AbortAsync() => _uploadId is null
         ? Task.CompletedTask
-        : StoreTasks.SettleAsync(calls.RunAsync("discard", key, 0, CancellationToken.None, (s3, limit) => s3.AbortMultipartUploadAsync(calls.Bucket, key, _uploadId, limit)));
+        : StoreTasks.SettleAsync(
+            calls.RunAsync("discard", key, 0, CancellationToken.None, (s3, limit) => s3.AbortMultipartUploadAsync(calls.Bucket, key, _uploadId, limit)));
 
     private async Task<bool> JoinAsync(AmazonS3Client s3, CancellationToken limit)
     {
         try
         {
-            await s3.CompleteMultipartUploadAsync(new CompleteMultipartUploadRequest { BucketName = calls.Bucket, Key = key, UploadId = _uploadId, PartETags = _parts }, limit);
+            await s3.CompleteMultipartUploadAsync(
+                new CompleteMultipartUploadRequest { BucketName = calls.Bucket, Key = key, UploadId = _uploadId, PartETags = _parts }, limit);
         }
         catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchUpload")
         {

@@ -75,7 +75,8 @@ internal sealed class ServerOptions
         };
     }
 
-    private static Func<SecretPair>? Follow(string? path, string? first) => path is null || first is null ? null : new PasswordFile(Machine.Real.Disk, path, first).Read;
+    private static Func<SecretPair>? Follow(string? path, string? first) =>
+        path is null || first is null ? null : new PasswordFile(Machine.Real.Disk, path, first).Read;
 
     public static string? ReadSecret(ParseResult parsed, Option<string?> option)
     {

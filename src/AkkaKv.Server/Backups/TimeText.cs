@@ -15,7 +15,9 @@ internal static class TimeText
 
     private static readonly string[] Formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd HH:mmK"];
 
-    /// <summary>Unix milliseconds from ISO 8601, which is UTC unless it has an offset, or from Unix seconds or milliseconds; null if it is none of these.</summary>
+    /// <summary>
+    /// Unix milliseconds from ISO 8601, which is UTC unless it has an offset, or from Unix seconds or milliseconds; null if it is none of these.
+    /// </summary>
     public static long? ParseTime(string text)
     {
         if (decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var unix))
@@ -23,7 +25,9 @@ internal static class TimeText
             return unix < UnixSecondsMax ? (long)(unix * 1000) : unix < UnixSecondsMax * 1000 ? (long)unix : null;
         }
 
-        return DateTimeOffset.TryParseExact(text, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time.ToUnixTimeMilliseconds() : null;
+        return DateTimeOffset.TryParseExact(text, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? time.ToUnixTimeMilliseconds()
+            : null;
     }
 
     /// <summary>Milliseconds, or null. Unlike in HOCON only 0 needs no unit, since a retention of "7" must not mean 7 ms.</summary>
@@ -31,13 +35,15 @@ internal static class TimeText
     {
         var unit = text.AsSpan().TrimStart("0123456789.");
         long unitMs = unit switch { "ms" => 1, "s" => 1_000, "m" => 60_000, "h" => 3_600_000, "d" => DayMs, _ => text == "0" ? 1 : 0 };
-        return unitMs > 0 && decimal.TryParse(text.AsSpan(..^unit.Length), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count) && count <= DurationMaxMs / unitMs
+        return unitMs > 0 && decimal.TryParse(text.AsSpan(..^unit.Length), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count)
+            && count <= DurationMaxMs / unitMs
             ? (long)(count * unitMs)
             : null;
     }
 
     /// <summary>The milliseconds of an option; null if it has no value.</summary>
     public static long? ReadDuration(ParseResult parsed, Option<string?> option) => parsed.GetValue(option) is { } text
-        ? ParseDuration(text) ?? throw new BackupException(BackupFailureKind.Usage, $"{option.Name}: expected a duration such as 10ms, 30s, 5m, 12h or 7d, found '{text}'")
+        ? ParseDuration(text) ?? throw new BackupException(
+            BackupFailureKind.Usage, $"{option.Name}: expected a duration such as 10ms, 30s, 5m, 12h or 7d, found '{text}'")
         : null;
 }

@@ -46,7 +46,11 @@ internal static class CheckCommand
         }
         catch (TlsFailure failure)
         {
-            return loaded with { Problems = [ConfigurationLoader.Describe(new($"akkakv.tls.{failure.Setting}", failure.Message), loaded.Effective)], Settings = null };
+            return loaded with
+            {
+                Problems = [ConfigurationLoader.Describe(new($"akkakv.tls.{failure.Setting}", failure.Message), loaded.Effective)],
+                Settings = null,
+            };
         }
     }
 }

@@ -8,13 +8,16 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Server.CommandLine;
 
-/// <summary><c>akkakv cluster …</c>: manual operations on a sharded cluster. Each command prints its plan, carries it out, and waits until it is done.</summary>
+/// <summary>
+/// <c>akkakv cluster …</c>: manual operations on a sharded cluster. Each command prints its plan, carries it out, and waits until it is done.
+/// </summary>
 internal sealed class ClusterCommand
 {
     /// <summary>redis-cli's variable: a password on the command line would show in the list of processes.</summary>
     private const string PasswordVariable = "REDISCLI_AUTH";
 
-    private readonly Command _command = new("cluster", $"Drain nodes, move slots and control automatic balancing in a sharded cluster. A password is read from {PasswordVariable}.");
+    private readonly Command _command = new(
+        "cluster", $"Drain nodes, move slots and control automatic balancing in a sharded cluster. A password is read from {PasswordVariable}.");
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Say what would happen, and change nothing.", Recursive = true };
     private readonly Option<string?> _user = new("--user") { Description = "The user to log in as.", Recursive = true };
     private readonly TlsOptions _tls;
@@ -28,7 +31,12 @@ internal sealed class ClusterCommand
         Argument<HostPort> node = Address("NODE", "host:port of a data node.");
         Argument<HostPort> sentinel = Address("SENTINEL", "host:port of any sentinel.");
         var whole = new Option<bool>("--shard") { Description = "Empty the node's whole shard, even if it could run without the node." };
-        var slots = new Argument<SlotRange[]>("SLOTS") { Description = "Slots and ranges, as in 0-999 5061.", Arity = ArgumentArity.OneOrMore, CustomParser = ParseSlots };
+        var slots = new Argument<SlotRange[]>("SLOTS")
+        {
+            Description = "Slots and ranges, as in 0-999 5061.",
+            Arity = ArgumentArity.OneOrMore,
+            CustomParser = ParseSlots,
+        };
         var shards = new Argument<string[]>("SHARD") { Description = "Names of shards.", Arity = ArgumentArity.OneOrMore };
         Add(new("drain", "Hand a data node's role or slots to other nodes, so that it can be stopped.") { node, whole },
             (session, parsed) => new NodeDrain(session).RunAsync(parsed.GetValue(node), parsed.GetValue(whole)));

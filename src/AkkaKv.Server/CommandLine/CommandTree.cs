@@ -13,7 +13,8 @@ internal static class CommandTree
     /// <summary>Creates the root command with all its subcommands.</summary>
     public static RootCommand Create(Command[] jobs)
     {
-        var root = new RootCommand("AkkaKv, a Redis-compatible, highly available key-value cluster. Without a command it starts a whole topology on this machine.");
+        var root = new RootCommand(
+            "AkkaKv, a Redis-compatible, highly available key-value cluster. Without a command it starts a whole topology on this machine.");
         root.Add(LocalCommand.Create(root));
         root.Add(NodeCommand.Create());
         root.Add(CheckCommand.Create());

@@ -5,7 +5,9 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Server.CommandLine;
 
-/// <summary><c>akkakv convert --for SERVER SOURCE TARGET</c>: writes the data of an RDB file for Redis or Valkey, or names a key that the server cannot hold.</summary>
+/// <summary>
+/// <c>akkakv convert --for SERVER SOURCE TARGET</c>: writes the data of an RDB file for Redis or Valkey, or names a key that the server cannot hold.
+/// </summary>
 internal static class ConvertCommand
 {
     private const int DatabasesMax = 65_536;
@@ -28,12 +30,20 @@ internal static class ConvertCommand
     {
         var source = new Argument<string>("SOURCE") { Description = "An RDB file, as SAVE or redis-cli --rdb writes it." };
         var target = new Argument<string>("TARGET") { Description = "The new RDB file, or with --aof the new directory. It must not exist." };
-        var server = new Option<string>("--for") { Description = "The oldest server that is to load it; with -modules, it has ReJSON and bf.", Required = true };
+        var server = new Option<string>("--for")
+        {
+            Description = "The oldest server that is to load it; with -modules, it has ReJSON and bf.",
+            Required = true,
+        };
         server.AcceptOnlyFromAmong([.. Servers.Keys]);
         var aof = new Option<bool>("--aof") { Description = "Write the directory of an append-only file named appendonly.aof." };
-        var withoutIndexes = new Option<bool>("--without-indexes") { Description = "Leave out the definitions of search indexes, which no other server loads from the file." };
+        var withoutIndexes = new Option<bool>("--without-indexes")
+        {
+            Description = "Leave out the definitions of search indexes, which no other server loads from the file.",
+        };
         var databases = new Option<int>("--databases") { Description = "How many databases the file may have.", DefaultValueFactory = _ => 16 };
-        var command = new Command("convert", "Write the data of an RDB file for Redis or Valkey, or name a key that the server cannot hold. The data must fit into memory.")
+        var command = new Command(
+            "convert", "Write the data of an RDB file for Redis or Valkey, or name a key that the server cannot hold. The data must fit into memory.")
         {
             source, target, server, aof, withoutIndexes, databases,
         };
@@ -45,8 +55,10 @@ internal static class ConvertCommand
                 return ExitCodes.WrongConfiguration;
             }
 
-            var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, parsed.GetValue(databases)) { DropsIndexes = parsed.GetValue(withoutIndexes) };
-            string? problem = conversion.Convert(parsed.GetValue(source)!, parsed.GetValue(target)!, Servers[parsed.GetValue(server)!], parsed.GetValue(aof) ? "appendonly.aof" : null);
+            var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance,
+                parsed.GetValue(databases)) { DropsIndexes = parsed.GetValue(withoutIndexes) };
+            string? problem = conversion.Convert(
+                parsed.GetValue(source)!, parsed.GetValue(target)!, Servers[parsed.GetValue(server)!], parsed.GetValue(aof) ? "appendonly.aof" : null);
             if (problem is null)
             {
                 return ExitCodes.Ok;

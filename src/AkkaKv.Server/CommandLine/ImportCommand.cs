@@ -12,7 +12,8 @@ internal static class ImportCommand
     public static Command Create()
     {
         var file = new Argument<string>("FILE") { Description = "A redis.conf or sentinel.conf." };
-        var command = new Command("import", "Translate a Redis or Redis Sentinel configuration for AkkaKv. Directives without an equivalent are listed on standard error.");
+        var command = new Command(
+            "import", "Translate a Redis or Redis Sentinel configuration for AkkaKv. Directives without an equivalent are listed on standard error.");
         command.Add(file);
         command.SetAction(parsed => Run(parsed.GetValue(file)!, Console.Out, Console.Error));
         return command;

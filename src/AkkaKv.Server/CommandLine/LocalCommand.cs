@@ -44,7 +44,8 @@ internal static class LocalCommand
             int basePortMax = LocalOptions.BasePortMaxOf(options.Shards);
             if (options.BasePort > basePortMax)
             {
-                await Console.Error.WriteLineAsync($"--base-port: expected at most {basePortMax} with {options.Shards} shards, found {options.BasePort}").ConfigureAwait(false);
+                await Console.Error.WriteLineAsync($"--base-port: expected at most {basePortMax} with {options.Shards} shards, found {options.BasePort}")
+                    .ConfigureAwait(false);
                 return ExitCodes.WrongConfiguration;
             }
             using var signals = new StopSignals();

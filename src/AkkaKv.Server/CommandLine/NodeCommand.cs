@@ -5,7 +5,9 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.Server.CommandLine;
 
-/// <summary><c>akkakv node FILE…</c>: one process with the roles that its configuration gives, until a signal, a client's SHUTDOWN or an error ends it.</summary>
+/// <summary>
+/// <c>akkakv node FILE…</c>: one process with the roles that its configuration gives, until a signal, a client's SHUTDOWN or an error ends it.
+/// </summary>
 internal static class NodeCommand
 {
     /// <summary>Describes the command.</summary>

@@ -7,8 +7,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Server.CommandLine;
 
 /// <summary>
-/// <c>akkakv redis-server …</c> and <c>akkakv redis-sentinel …</c>, also when the executable is called by such a name: takes the files and options that Redis's programs take, and answers as they do.
-/// <c>valkey-server</c> and <c>valkey-sentinel</c> are the same.
+/// <c>akkakv redis-server …</c> and <c>akkakv redis-sentinel …</c>, also when the executable is called by such a name: takes the files and options that Redis's
+/// programs take, and answers as they do. <c>valkey-server</c> and <c>valkey-sentinel</c> are the same.
 /// </summary>
 internal static class RedisProgramCommand
 {
@@ -35,7 +35,9 @@ internal static class RedisProgramCommand
         {
             case "-v" or "--version":
                 RedisVersion version = Environment.GetEnvironmentVariable("AKKAKV_REDIS_VERSION") == "8.8" ? RedisVersion.Redis88 : RedisVersion.Redis70;
-                Console.WriteLine($"Redis server v={version.Number()} sha=00000000:0 malloc=akkakv-{typeof(RedisProgramCommand).Assembly.GetName().Version!.ToString(3)} bits=64 build=0");
+                Console.WriteLine(
+                    $"Redis server v={version.Number()} sha=00000000:0 malloc=akkakv-{typeof(RedisProgramCommand).Assembly.GetName().Version!.ToString(3)} "
+                        + $"bits=64 build=0");
                 return ExitCodes.Ok;
             case "-h" or "--help":
                 Console.WriteLine(Usage);
@@ -142,7 +144,8 @@ internal static class RedisProgramCommand
     /// <summary>Loads the node's settings; returns null if they are invalid, after printing why.</summary>
     private static LoadedConfiguration? Load(TranslatedSettings translated, string file)
     {
-        LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, translated.Defaults, translated.Layer, Environment.GetEnvironmentVariables());
+        LoadedConfiguration loaded = ConfigurationLoader.Load(
+            SystemDisk.Instance, translated.Defaults, translated.Layer, Environment.GetEnvironmentVariables());
         foreach (string problem in loaded.Problems)
         {
             if (translated.Find(problem) is { } directive)

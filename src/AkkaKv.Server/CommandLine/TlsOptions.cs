@@ -41,7 +41,12 @@ internal sealed class TlsOptions
     /// <summary>Like <see cref="TryLoad"/>, but returns the problem, or null, instead of printing it.</summary>
     public string? Load(ParseResult parsed, out TlsContext? tls)
     {
-        var files = new TlsSettings { CaFile = parsed.GetValue(_caFile) ?? "", CertFile = parsed.GetValue(_certFile) ?? "", KeyFile = parsed.GetValue(_keyFile) ?? "" };
+        var files = new TlsSettings
+        {
+            CaFile = parsed.GetValue(_caFile) ?? "",
+            CertFile = parsed.GetValue(_certFile) ?? "",
+            KeyFile = parsed.GetValue(_keyFile) ?? "",
+        };
         try
         {
             tls = files.HasAuthorities ? new TlsContext(files) : null;

@@ -51,7 +51,10 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
 
     private static async Task<string> GetAsync(Uri url, CancellationToken cancel)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false }) { MaxResponseContentBufferSize = DocumentBytesMax };
+        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false })
+        {
+            MaxResponseContentBufferSize = DocumentBytesMax,
+        };
         var path = url.GetLeftPart(UriPartial.Path).TrimEnd('/');
         return await http.GetStringAsync(url.Segments[^1].TrimEnd('/') == "status" ? path : $"{path}/status", cancel).ConfigureAwait(false);
     }
@@ -86,13 +89,16 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
 
             if (reply.IsError)
             {
-                throw new AdminException($"{address}: {reply.Text}{(NeedsLogin(reply) && login.Length == 0 ? " Give the password by --password-file or REDISCLI_AUTH." : "")}");
+                throw new AdminException(
+                    $"{address}: {reply.Text}{(NeedsLogin(reply) && login.Length == 0 ? " Give the password by --password-file or REDISCLI_AUTH." : "")}");
             }
 
             var value = new InfoLines(reply.Text)[IStatusSource.Section];
             if (value != IStatusSource.Pending)
             {
-                return value.Length > 0 ? value : throw new AdminException($"{address} reports no status: it runs an earlier release, or is not AkkaKv. Ask an upgraded process");
+                return value.Length > 0
+                    ? value
+                    : throw new AdminException($"{address} reports no status: it runs an earlier release, or is not AkkaKv. Ask an upgraded process");
             }
 
             await Task.Delay(PollInterval, cancel).ConfigureAwait(false);

@@ -22,13 +22,24 @@ internal sealed class StatusCommand
     private readonly Option<bool> _json = new("--json") { Description = "Print the document of GET /status." };
     private readonly Option<bool> _all = new("--all") { Description = "List every shard, node and command." };
     private readonly Option<string?> _user = new("--user") { Description = "The user to log in as.", HelpName = "name" };
-    private readonly Option<string?> _passwordFile = new("--password-file") { Description = "A file with the password. The default is $REDISCLI_AUTH.", HelpName = "file" };
+    private readonly Option<string?> _passwordFile = new("--password-file")
+    {
+        Description = "A file with the password. The default is $REDISCLI_AUTH.",
+        HelpName = "file",
+    };
     private readonly Command _command;
     private readonly TlsOptions _tls;
 
     private StatusCommand()
     {
-        _command = new(Name, "Show the cluster and its problems. Exit code: 0 healthy, 1 degraded, 2 down, 3 unknown.") { _address, _json, _all, _user, _passwordFile };
+        _command = new(Name, "Show the cluster and its problems. Exit code: 0 healthy, 1 degraded, 2 down, 3 unknown.")
+        {
+            _address,
+            _json,
+            _all,
+            _user,
+            _passwordFile,
+        };
         _tls = new TlsOptions(_command);
         _command.SetAction(async (parsed, _) =>
         {

@@ -48,8 +48,10 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
     /// <summary>Host names are cut to their first label where no other host has the same.</summary>
     private static List<(string, string)> FindShortNames(ClusterStatus status) =>
     [
-        .. status.Shards.SelectMany(shard => shard.Nodes).Select(node => node.Address).Concat(status.Spares.Select(spare => spare.Address)).Concat(status.Sentinels.Select(one => one.Address))
-            .Select(address => HostPort.TryParse(address, out var parsed) ? parsed.Host : "").Where(host => host.Length > 0 && !IPAddress.TryParse(host, out _)).Distinct()
+        .. status.Shards.SelectMany(shard => shard.Nodes).Select(node => node.Address).Concat(status.Spares.Select(spare => spare.Address))
+            .Concat(status.Sentinels.Select(one => one.Address))
+            .Select(address => HostPort.TryParse(address, out var parsed) ? parsed.Host : "")
+            .Where(host => host.Length > 0 && !IPAddress.TryParse(host, out _)).Distinct()
             .GroupBy(host => host.Split('.')[0]).Where(like => like.Count() == 1).Select(like => (like.First(), like.Key)),
     ];
 
@@ -61,7 +63,8 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
 
     private static string Size(long? bytes) => bytes is { } known ? HumanSize.Format(known) : "?";
 
-    private static string Memory(Figures figures) => figures.MaxMemoryBytes > 0 ? $"{Size(figures.MemoryBytes)} ({100 * figures.MemoryBytes / figures.MaxMemoryBytes}%)" : Size(figures.MemoryBytes);
+    private static string Memory(Figures figures) =>
+        figures.MaxMemoryBytes > 0 ? $"{Size(figures.MemoryBytes)} ({100 * figures.MemoryBytes / figures.MaxMemoryBytes}%)" : Size(figures.MemoryBytes);
 
     private static int CountSlots(int[][] ranges) => ranges.Sum(range => range[1] - range[0] + 1);
 
@@ -77,7 +80,8 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
         : $"{failover.Shard} {Count(failover.Count, "failed attempt")}, {Ago(failover.AgoMs)} ago";
 
     private static string Describe(ZoneStatus zone) =>
-        $"{zone.Name}: {Count(zone.Nodes, "node")}{(zone.NodesDown > 0 ? $" ({zone.NodesDown} down)" : "")}, {Count(zone.Masters, "master")}, {Count(zone.Sentinels, "sentinel")}";
+        $"{zone.Name}: {Count(zone.Nodes, "node")}{(zone.NodesDown > 0 ? $" ({zone.NodesDown} down)" : "")}, {Count(zone.Masters, "master")}, "
+            + $"{Count(zone.Sentinels, "sentinel")}";
 
     private void WriteProblem(Problem problem)
     {
@@ -108,11 +112,13 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
     {
         if (status.Totals is { MemoryBytes: not null } totals)
         {
-            Paragraph("Total", $"{Count(totals.Keys, "key")}, {Memory(totals)} of memory, {Number(totals.RequestsPerSecond)} requests/s, {Count(totals.Clients, "client")}");
+            Paragraph("Total",
+                $"{Count(totals.Keys, "key")}, {Memory(totals)} of memory, {Number(totals.RequestsPerSecond)} requests/s, {Count(totals.Clients, "client")}");
         }
 
         List("Zones", [.. status.Zones.OrderByDescending(zone => zone.NodesDown).Select(Describe)]);
-        List("Sentinels", [.. status.Sentinels.OrderByDescending(one => one.State).Select(one => $"{(one.Address.Length > 0 ? one.Address : one.Name)} {Word(one.State)}")]);
+        List("Sentinels",
+            [.. status.Sentinels.OrderByDescending(one => one.State).Select(one => $"{(one.Address.Length > 0 ? one.Address : one.Name)} {Word(one.State)}")]);
         List("Spares", [.. status.Spares.Select(spare => $"{spare.Address} in {spare.Zone}")]);
         List("Moves", [.. status.Moves.Select(move => $"{Count(CountSlots(move.Slots), "slot")} from {move.From} to {move.To}")]);
         List("Failovers", [.. status.Failovers.Select(Describe)]);
@@ -135,17 +141,20 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
 
             left.Dequeue();
             var lag = nodes.Length == 0 ? Size(shard.Nodes.Max(node => node.LagBytes)) : "";
-            rows.Add([shard.Name, Word(shard.Health), "", "", lag, Memory(shard), shard.Slots.Length == 0 ? "-" : Number(CountSlots(shard.Slots)), Number(shard.Keys), Number(shard.RequestsPerSecond)]);
+            rows.Add([shard.Name, Word(shard.Health), "", "", lag, Memory(shard), shard.Slots.Length == 0 ? "-" : Number(CountSlots(shard.Slots)),
+                Number(shard.Keys), Number(shard.RequestsPerSecond)]);
             foreach (var node in nodes)
             {
-                rows.Add([$"  {Shorten(node.Address)}", Word(node.State), node.Role, Shorten(node.Zone), node.Role == "master" ? "" : Size(node.LagBytes), Size(node.MemoryBytes), "", "", ""]);
+                rows.Add([$"  {Shorten(node.Address)}", Word(node.State), node.Role, Shorten(node.Zone), node.Role == "master" ? "" : Size(node.LagBytes),
+                    Size(node.MemoryBytes), "", "", ""]);
             }
         }
 
         _page.Table(rows);
         if (left.Count > 0)
         {
-            _page.Line($"and {Count(left.Count, "more shard")}: {string.Join(", ", left.CountBy(shard => shard.Health).Select(like => $"{like.Value} {Word(like.Key)}"))} (--all)");
+            _page.Line($"and {Count(left.Count, "more shard")}: "
+                + $"{string.Join(", ", left.CountBy(shard => shard.Health).Select(like => $"{like.Value} {Word(like.Key)}"))} (--all)");
         }
     }
 
@@ -153,7 +162,9 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
     {
         if (items.Length > 0)
         {
-            Paragraph(label, showsAll || items.Length <= ItemsMax ? string.Join("; ", items) : $"{string.Join("; ", items[..ItemsMax])}; and {items.Length - ItemsMax} more");
+            Paragraph(label, showsAll || items.Length <= ItemsMax
+                ? string.Join("; ", items)
+                : $"{string.Join("; ", items[..ItemsMax])}; and {items.Length - ItemsMax} more");
         }
     }
 

@@ -5,7 +5,8 @@ using AkkaKv.Network;
 namespace AkkaKv.Server.Http;
 
 /// <summary>
-/// A port that answers GET and HEAD of HTTP/1.1, for operators and their tools. It is small on purpose: ASP.NET Core's server takes 15 MB more, in every process.
+/// A port that answers GET and HEAD of HTTP/1.1, for operators and their tools. It is small on purpose: ASP.NET Core's server takes 15 MB more, in every
+/// process.
 /// </summary>
 internal sealed class HttpPort : IDisposable
 {

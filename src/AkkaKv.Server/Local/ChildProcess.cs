@@ -142,7 +142,10 @@ internal sealed class ChildProcess : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _process.Dispose();
 
-    /// <summary>Copies a child's output on a dedicated thread, because reading a pipe blocks. On the thread pool these reads would starve it, and delay noticing that a child has ended.</summary>
+    /// <summary>
+    /// Copies a child's output on a dedicated thread, because reading a pipe blocks. On the thread pool these reads would starve it, and delay noticing that a
+    /// child has ended.
+    /// </summary>
     private static Task Pump(StreamReader lines, string file, Action<string>? echo) =>
         Task.Factory.StartNew(() => Copy(lines, file, echo), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

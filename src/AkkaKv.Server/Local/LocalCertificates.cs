@@ -7,7 +7,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Local;
 
-/// <summary>The certificates of a local topology with TLS: a generated authority, and one certificate for all processes and clients. The authority's key is discarded, so no further certificate can be issued. Files from an earlier start are reused.</summary>
+/// <summary>
+/// The certificates of a local topology with TLS: a generated authority, and one certificate for all processes and clients. The authority's key is discarded,
+/// so no further certificate can be issued. Files from an earlier start are reused.
+/// </summary>
 internal sealed class LocalCertificates
 {
     private static readonly TimeSpan Validity = TimeSpan.FromDays(3650);

@@ -16,7 +16,10 @@ internal sealed record LocalOptions(int BasePort, int Replicas, int Sentinels, s
     /// <summary>The number of processors that the topology runs on.</summary>
     public int Processors { get; init; } = Environment.ProcessorCount;
 
-    /// <summary>The factor by which heartbeats and timeouts are slowed when many shards share each processor, so that time is left for clients. A frozen node is detected that much later; a dead process is still detected at once.</summary>
+    /// <summary>
+    /// The factor by which heartbeats and timeouts are slowed when many shards share each processor, so that time is left for clients. A frozen node is
+    /// detected that much later; a dead process is still detected at once.
+    /// </summary>
     public int Slowdown => Shards <= FullPaceShardsMax ? 1 : Math.Clamp(Shards * (Replicas + 1) / (NodesPerProcessor * Processors), 1, 10);
 
     /// <summary>How many processes start at the same time: all sentinels, because they need each other, plus as many as the processors can handle.</summary>

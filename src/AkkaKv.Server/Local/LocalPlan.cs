@@ -79,7 +79,8 @@ internal sealed class LocalPlan
         bool hasShards = options.Shards > 1;
         int[] masterPorts = [.. Enumerable.Range(0, options.Shards).Select(shard => masterPort + (shard * LocalOptions.ShardOffset))];
         string shards = hasShards
-            ? $"shards = {HoconText.List(masterPorts.Select(first => string.Join(' ', Enumerable.Range(first, options.Replicas + 1).Select(port => $"{Host}:{port}"))))}"
+            ? $"shards = {HoconText.List(
+                masterPorts.Select(first => string.Join(' ', Enumerable.Range(first, options.Replicas + 1).Select(port => $"{Host}:{port}"))))}"
             : "";
         string common = $$"""
               data-dir = {{HoconText.Quote(directory)}}
@@ -134,7 +135,9 @@ internal sealed class LocalPlan
 
         return new LocalPlan
         {
-            MasterNames = hasShards ? [.. Enumerable.Range(1, options.Shards).Select(shard => string.Create(CultureInfo.InvariantCulture, $"shard{shard}"))] : [MasterName],
+            MasterNames = hasShards
+                ? [.. Enumerable.Range(1, options.Shards).Select(shard => string.Create(CultureInfo.InvariantCulture, $"shard{shard}"))]
+                : [MasterName],
             Processes = processes,
             Replicas = options.Replicas,
             Certificates = certificates,

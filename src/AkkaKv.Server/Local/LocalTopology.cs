@@ -93,7 +93,8 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
         ShowTopology(plan, directory);
         SystemdNotifier.Notify(SystemdNotifier.Ready);
         using var listening = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Task[] listeners = [.. plan.Sentinels.Select(sentinel => SentinelEvents.ListenAsync(sentinel, plan.Tls, plan.Passwords[sentinel], Observe, listening.Token))];
+        Task[] listeners =
+            [.. plan.Sentinels.Select(sentinel => SentinelEvents.ListenAsync(sentinel, plan.Tls, plan.Passwords[sentinel], Observe, listening.Token))];
         Task[] watches = [.. _children.Select(child => WatchAsync(child, directory))];
         StartupGarbageCollection.Collect();
         await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -129,12 +130,16 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
                 return false;
             }
 
-            plan.Passwords[process.Address] = (process.Role == LocalRole.Sentinel ? loaded.Settings!.Sentinel.Password : loaded.Settings!.Gateway.Password).Current;
+            plan.Passwords[process.Address] =
+                (process.Role == LocalRole.Sentinel ? loaded.Settings!.Sentinel.Password : loaded.Settings!.Gateway.Password).Current;
         }
         return true;
     }
 
-    /// <summary>Starts the sentinels first, and a limited number of processes at a time. If all start at once, the sentinels get too little processor time to admit any node, and the join retries keep them overloaded.</summary>
+    /// <summary>
+    /// Starts the sentinels first, and a limited number of processes at a time. If all start at once, the sentinels get too little processor time to admit any
+    /// node, and the join retries keep them overloaded.
+    /// </summary>
     private async Task StartAllAsync(LocalPlan plan, string directory, Action<string> progress, CancellationToken stop)
     {
         foreach (PlannedProcess process in plan.Processes.OrderBy(process => process.Role != LocalRole.Sentinel))

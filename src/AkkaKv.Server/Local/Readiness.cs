@@ -16,7 +16,8 @@ internal static class Readiness
     private static readonly TimeSpan TimeoutPerMaster = TimeSpan.FromMilliseconds(100);
 
     /// <summary>True if the process does what the plan expects of it. Never throws for a process that does not answer yet.</summary>
-    public static Task<bool> IsReadyAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) => AskAsync(process, plan, cancel, async (client, deadline) => process.Role switch
+    public static Task<bool> IsReadyAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) =>
+        AskAsync(process, plan, cancel, async (client, deadline) => process.Role switch
     {
         LocalRole.Router => (await client.CallAsync(deadline, "DBSIZE").ConfigureAwait(false)).Kind == RespKind.Integer,
         LocalRole.Sentinel => await IsSentinelReadyAsync(client, plan, deadline).ConfigureAwait(false),
@@ -24,7 +25,8 @@ internal static class Readiness
     });
 
     /// <summary>True if the process has finished the part of its start that does not need all data nodes.</summary>
-    public static Task<bool> HasJoinedAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) => AskAsync(process, plan, cancel, (client, deadline) =>
+    public static Task<bool> HasJoinedAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) =>
+        AskAsync(process, plan, cancel, (client, deadline) =>
         process.Role is LocalRole.Router or LocalRole.Sentinel ? Task.FromResult(true) : KnowsShardsAsync(client, plan, deadline));
 
     /// <summary>The role that the process currently reports; null if it does not answer.</summary>
@@ -44,7 +46,8 @@ internal static class Readiness
         }
     }
 
-    private static async Task<bool> AskAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel, Func<RespClient, CancellationToken, Task<bool>> ask)
+    private static async Task<bool> AskAsync(
+        PlannedProcess process, LocalPlan plan, CancellationToken cancel, Func<RespClient, CancellationToken, Task<bool>> ask)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(ProbeTimeout + (plan.MasterNames.Count * TimeoutPerMaster));

@@ -1,6 +1,9 @@
 namespace AkkaKv.Server.Local;
 
-/// <summary>Decides when a process that is not ready has failed to start. An overloaded machine can take minutes instead of a second, so a fixed timeout does not work: the start has failed when there is no more progress.</summary>
+/// <summary>
+/// Decides when a process that is not ready has failed to start. An overloaded machine can take minutes instead of a second, so a fixed timeout does not work:
+/// the start has failed when there is no more progress.
+/// </summary>
 /// <param name="stillMax">The longest time without progress.</param>
 internal sealed class StartStallDetector(TimeSpan stillMax)
 {

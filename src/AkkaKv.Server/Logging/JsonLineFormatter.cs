@@ -7,7 +7,9 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace AkkaKv.Server.Logging;
 
-/// <summary>Log lines as one JSON object each: <c>{"time":…,"level":"info","source":…,"pid":…,"message":…}</c>, with <c>error</c> where there is an exception.</summary>
+/// <summary>
+/// Log lines as one JSON object each: <c>{"time":…,"level":"info","source":…,"pid":…,"message":…}</c>, with <c>error</c> where there is an exception.
+/// </summary>
 internal sealed class JsonLineFormatter() : ConsoleFormatter(FormatterName)
 {
     /// <summary>The name under which the console logger finds this formatter.</summary>

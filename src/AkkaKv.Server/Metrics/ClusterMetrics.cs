@@ -14,7 +14,8 @@ internal static class ClusterMetrics
         foreach (var shard in status.Shards)
         {
             text.Gauge("akkakv_shard_health", "0 healthy, 1 degraded, 2 down", (int)shard.Health, ("shard", shard.Name));
-            text.Gauge("akkakv_shard_zone_risk", "Whether the loss of one zone would stop the shard", atRisk.Contains(shard.Name) ? 1 : 0, ("shard", shard.Name));
+            text.Gauge(
+                "akkakv_shard_zone_risk", "Whether the loss of one zone would stop the shard", atRisk.Contains(shard.Name) ? 1 : 0, ("shard", shard.Name));
         }
 
         return text.ToString();

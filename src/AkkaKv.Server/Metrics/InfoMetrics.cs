@@ -3,8 +3,8 @@ using AkkaKv.Node.Operations;
 namespace AkkaKv.Server.Metrics;
 
 /// <summary>
-/// INFO as metrics, with the names that redis_exporter gave them: dashboards and alerts that were made for it work. Fields of Redis that mean nothing here (copy on
-/// write, modules, …) are left out.
+/// INFO as metrics, with the names that redis_exporter gave them: dashboards and alerts that were made for it work. Fields of Redis that mean nothing here
+/// (copy on write, modules, …) are left out.
 /// </summary>
 internal static class InfoMetrics
 {
@@ -15,12 +15,15 @@ internal static class InfoMetrics
     private static readonly HashSet<string> SameName = new(StringComparer.Ordinal)
     {
         "uptime_in_seconds", "process_id", "hz", "configured_hz",
-        "connected_clients", "blocked_clients", "tracking_clients", "clients_in_timeout_table", "pubsub_clients", "watching_clients", "total_watched_keys", "total_blocking_keys",
+        "connected_clients", "blocked_clients", "tracking_clients", "clients_in_timeout_table", "pubsub_clients", "watching_clients", "total_watched_keys",
+        "total_blocking_keys",
         "allocator_frag_ratio", "allocator_rss_ratio", "number_of_cached_scripts", "number_of_functions", "number_of_libraries", "mem_fragmentation_ratio",
         "mem_clients_slaves", "mem_clients_normal", "lazyfree_pending_objects", "lazyfreed_objects", "active_defrag_running",
-        "async_loading", "rdb_changes_since_last_save", "rdb_bgsave_in_progress", "rdb_last_bgsave_status", "aof_enabled", "aof_rewrite_in_progress", "aof_rewrite_scheduled",
+        "async_loading", "rdb_changes_since_last_save", "rdb_bgsave_in_progress", "rdb_last_bgsave_status", "aof_enabled", "aof_rewrite_in_progress",
+        "aof_rewrite_scheduled",
         "aof_pending_rewrite", "aof_buffer_length", "aof_pending_bio_fsync", "aof_delayed_fsync", "aof_last_bgrewrite_status", "aof_last_write_status",
-        "pubsub_channels", "pubsub_patterns", "pubsubshard_channels", "tracking_total_keys", "tracking_total_items", "tracking_total_prefixes", "instantaneous_ops_per_sec",
+        "pubsub_channels", "pubsub_patterns", "pubsubshard_channels", "tracking_total_keys", "tracking_total_items", "tracking_total_prefixes",
+        "instantaneous_ops_per_sec",
         "connected_slaves", "repl_backlog_first_byte_offset", "master_repl_offset", "second_repl_offset", "slave_priority",
         "total_blocking_keys_on_nokey", "instantaneous_eventloop_cycles_per_sec", "instantaneous_eventloop_duration_usec",
     };
@@ -124,7 +127,8 @@ internal static class InfoMetrics
             }
             else if (section == "Errorstats")
             {
-                text.Counter("redis_errors_total", "Error replies by their first word", InfoLines.NumberOf(InfoLines.Parts(value)["count"]), ("err", name["errorstat_".Length..]));
+                text.Counter("redis_errors_total", "Error replies by their first word", InfoLines.NumberOf(InfoLines.Parts(value)["count"]),
+                    ("err", name["errorstat_".Length..]));
             }
             else if (section == "Keyspace")
             {
@@ -153,9 +157,11 @@ internal static class InfoMetrics
 
     private static void WriteInstance(InfoLines info, PrometheusText text)
     {
-        string[] shown = ["role", "redis_version", "redis_build_id", "redis_mode", "os", "maxmemory_policy", "tcp_port", "run_id", "process_id", "master_replid", "akkakv_version"];
+        string[] shown = ["role", "redis_version", "redis_build_id", "redis_mode", "os", "maxmemory_policy", "tcp_port", "run_id", "process_id",
+            "master_replid", "akkakv_version"];
         text.Gauge("redis_instance_info", "Information about this server, in labels", 1, [.. shown.Select(name => (name, info[name]))]);
-        text.Gauge("redis_start_time_seconds", "When the process started, Unix time", DateTimeOffset.UtcNow.ToUnixTimeSeconds() - info.Number("uptime_in_seconds"));
+        text.Gauge(
+            "redis_start_time_seconds", "When the process started, Unix time", DateTimeOffset.UtcNow.ToUnixTimeSeconds() - info.Number("uptime_in_seconds"));
         if (info["maxmemory"].Length == 0)
         {
             return;
@@ -173,7 +179,8 @@ internal static class InfoMetrics
         (string, string) label = ("cmd", command);
         text.Counter("redis_commands_total", "Calls by command", calls, label);
         text.Counter("redis_commands_duration_seconds_total", "Time spent in each command", microseconds / 1e6, label);
-        text.Counter("redis_commands_rejected_calls_total", "Calls refused before they were executed, by command", InfoLines.NumberOf(parts["rejected_calls"]), label);
+        text.Counter(
+            "redis_commands_rejected_calls_total", "Calls refused before they were executed, by command", InfoLines.NumberOf(parts["rejected_calls"]), label);
         text.Counter("redis_commands_failed_calls_total", "Calls that ended with an error, by command", InfoLines.NumberOf(parts["failed_calls"]), label);
         if (info["latency_percentiles_usec_" + command] is { Length: > 0 } percentiles)
         {

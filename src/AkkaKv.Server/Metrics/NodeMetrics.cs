@@ -14,7 +14,8 @@ internal static class NodeMetrics
     {
         var text = new PrometheusText();
         text.Gauge("redis_up", "Whether this server answers", report.Silent == RoleSet.None ? 1 : 0);
-        text.Gauge("akkakv_secret_reload_failed", "Whether a secret's file cannot be used, so that an older value is still used", report.HasSecretReloadFailed ? 1 : 0);
+        text.Gauge("akkakv_secret_reload_failed", "Whether a secret's file cannot be used, so that an older value is still used",
+            report.HasSecretReloadFailed ? 1 : 0);
         TlsMetrics.Write([report.Tls], text);
         if (report.Data is { } data)
         {
@@ -67,14 +68,17 @@ internal static class NodeMetrics
         (string, string) name = ("master_name", master.Name);
         (string, string)[] labels = [name, ("master_address", master.Address.ToString())];
         InstanceReport[] replicas = [.. master.Instances.Where(instance => !instance.IsMaster)];
-        text.Gauge("redis_sentinel_master_status", "Whether the master's status is ok", master.Status == "ok" ? 1 : 0, [.. labels, ("master_status", master.Status)]);
+        text.Gauge(
+            "redis_sentinel_master_status", "Whether the master's status is ok", master.Status == "ok" ? 1 : 0, [.. labels, ("master_status", master.Status)]);
         text.Gauge("redis_sentinel_master_slaves", "Known replicas", replicas.Length, labels);
         text.Gauge("redis_sentinel_master_ok_slaves", "Replicas that are not down", replicas.Count(replica => !replica.IsDown), labels);
         text.Gauge("redis_sentinel_master_sentinels", "Known sentinels, this one included", master.Sentinels.Count, labels);
         text.Gauge("redis_sentinel_master_ok_sentinels", "Sentinels that are not down", master.Sentinels.Count(peer => !peer.IsDown), labels);
-        text.Gauge("redis_sentinel_master_ckquorum_status", "Whether the sentinels could fail the master over", master.QuorumProblem.Length == 0 ? 1 : 0, [name, ("message", master.QuorumProblem)]);
+        text.Gauge("redis_sentinel_master_ckquorum_status", "Whether the sentinels could fail the master over", master.QuorumProblem.Length == 0 ? 1 : 0,
+            [name, ("message", master.QuorumProblem)]);
         text.Gauge("redis_sentinel_master_config_epoch", "The epoch in which the master's address was decided", master.ConfigEpoch, labels);
-        text.Gauge("redis_sentinel_master_last_ok_ping_reply_seconds", "Seconds since the master's last valid reply to PING", master.Instances[0].SilentMs / 1000.0, labels);
+        text.Gauge("redis_sentinel_master_last_ok_ping_reply_seconds", "Seconds since the master's last valid reply to PING",
+            master.Instances[0].SilentMs / 1000.0, labels);
         text.Gauge("redis_sentinel_master_setting_ckquorum", "The setting quorum", master.Quorum, labels);
         text.Gauge("redis_sentinel_master_setting_down_after_milliseconds", "The setting down-after", master.DownAfterMs, labels);
         text.Gauge("redis_sentinel_master_setting_failover_timeout", "The setting failover-timeout", master.FailoverTimeoutMs, labels);

@@ -21,7 +21,8 @@ internal sealed class PrometheusText
         Add(Family(name, "counter", help), name, value, labels);
 
     /// <summary>Adds a summary: some percentiles, the sum and the count.</summary>
-    public void Summary(string name, string help, IEnumerable<(string Quantile, double Value)> percentiles, double sum, double count, (string Name, string Value) label)
+    public void Summary(
+        string name, string help, IEnumerable<(string Quantile, double Value)> percentiles, double sum, double count, (string Name, string Value) label)
     {
         StringBuilder samples = Family(name, "summary", help);
         foreach ((string quantile, double value) in percentiles)

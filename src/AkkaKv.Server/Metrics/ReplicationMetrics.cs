@@ -30,7 +30,8 @@ internal static class ReplicationMetrics
 
             Dictionary<string, string> replica = InfoLines.Parts(value);
             (string, string)[] labels = [("slave_ip", replica["ip"]), ("slave_port", replica["port"]), ("slave_state", replica["state"])];
-            text.Gauge("redis_connected_slave_offset_bytes", "Replication offset that each replica has confirmed", InfoLines.NumberOf(replica["offset"]), labels);
+            text.Gauge(
+                "redis_connected_slave_offset_bytes", "Replication offset that each replica has confirmed", InfoLines.NumberOf(replica["offset"]), labels);
             text.Gauge("redis_connected_slave_lag_seconds", "Seconds since each replica last confirmed its offset", InfoLines.NumberOf(replica["lag"]), labels);
         }
     }

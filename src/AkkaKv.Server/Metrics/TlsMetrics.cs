@@ -8,11 +8,13 @@ internal static class TlsMetrics
     /// <summary>Writes the worst values of the reports; <c>akkakv copy</c> has one for each side. A null report means no TLS.</summary>
     public static void Write(IReadOnlyList<TlsReport?> reports, PrometheusText text)
     {
-        text.Gauge("akkakv_tls_reload_failed", "Whether changed certificate files cannot be used", reports.Any(report => report?.ReloadProblem is not null) ? 1 : 0);
+        text.Gauge(
+            "akkakv_tls_reload_failed", "Whether changed certificate files cannot be used", reports.Any(report => report?.ReloadProblem is not null) ? 1 : 0);
         foreach (var kind in reports.SelectMany(report => report?.Certificates ?? []).GroupBy(certificate => certificate.Kind))
         {
             var expiresAt = kind.Min(certificate => certificate.ExpiresAt);
-            text.Gauge("akkakv_tls_certificate_expiry_timestamp_seconds", "When the first certificate of a chain or bundle in use expires", expiresAt.ToUnixTimeSeconds(), ("kind", kind.Key));
+            text.Gauge("akkakv_tls_certificate_expiry_timestamp_seconds", "When the first certificate of a chain or bundle in use expires",
+                expiresAt.ToUnixTimeSeconds(), ("kind", kind.Key));
         }
     }
 }

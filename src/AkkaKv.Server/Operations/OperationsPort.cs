@@ -45,11 +45,13 @@ internal static class OperationsPort
             case "/topology":
                 Task<IReadOnlyList<string>> sentinels = node.AskSentinelsAsync();
                 return new HttpResponse(
-                    200, "application/json", TopologyDocument.Write(settings, await node.InspectAsync().ConfigureAwait(false), await sentinels.ConfigureAwait(false)));
+                    200, "application/json",
+                    TopologyDocument.Write(settings, await node.InspectAsync().ConfigureAwait(false), await sentinels.ConfigureAwait(false)));
             case "/metrics":
                 NodeReport report = await node.InspectAsync().ConfigureAwait(false);
                 string cluster = report.Sentinel is null ? "" : ClusterMetrics.Write(await node.DiagnoseAsync().ConfigureAwait(false));
-                return new HttpResponse(200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(NodeMetrics.Write(report, settings.Get(Setting.Databases)) + cluster));
+                return new HttpResponse(
+                    200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(NodeMetrics.Write(report, settings.Get(Setting.Databases)) + cluster));
             case "/health/live":
                 return HttpResponse.Text(200, "alive");
             case "/health/ready":

@@ -31,7 +31,8 @@ internal sealed class ClusterDirectives(TranslatedSettings settings)
         var busPort = Value("cluster-port") is { } given && given != "0" ? given : (port + ToBusPort).ToString(CultureInfo.InvariantCulture);
         if (!ushort.TryParse(busPort, NumberStyles.None, CultureInfo.InvariantCulture, out _))
         {
-            settings.Refuse(enabled, "Redis port number too high for cluster mode. The cluster bus port number is calculated by adding 10000 to the Redis listening port number.");
+            settings.Refuse(enabled,
+                "Redis port number too high for cluster mode. The cluster bus port number is calculated by adding 10000 to the Redis listening port number.");
             return;
         }
 

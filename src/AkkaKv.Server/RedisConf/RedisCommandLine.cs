@@ -3,7 +3,10 @@ using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.Server.RedisConf;
 
-/// <summary>The arguments of redis-server and redis-sentinel: a file, <c>-</c> for standard input, and options, each of which counts as a line after those of the file: <c>--port 7001 --save "" --bind a b</c>.</summary>
+/// <summary>
+/// The arguments of redis-server and redis-sentinel: a file, <c>-</c> for standard input, and options, each of which counts as a line after those of the file:
+/// <c>--port 7001 --save "" --bind a b</c>.
+/// </summary>
 internal sealed class RedisCommandLine
 {
     private readonly StringBuilder _options = new();

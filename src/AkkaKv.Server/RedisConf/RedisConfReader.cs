@@ -99,7 +99,8 @@ internal static class RedisConfReader
         byte[] name = Encoding.UTF8.GetBytes(Path.GetFileName(pattern));
         return !Directory.Exists(folder)
             ? []
-            : [.. Directory.EnumerateFiles(folder).Where(file => GlobPattern.IsMatch(name, Encoding.UTF8.GetBytes(Path.GetFileName(file)))).Order(StringComparer.Ordinal)];
+            : [.. Directory.EnumerateFiles(folder).Where(file => GlobPattern.IsMatch(name, Encoding.UTF8.GetBytes(Path.GetFileName(file))))
+                .Order(StringComparer.Ordinal)];
     }
 
     /// <summary>Removes a byte order mark and converts UTF-16, both of which Windows editors may write.</summary>

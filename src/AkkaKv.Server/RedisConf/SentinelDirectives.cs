@@ -130,7 +130,8 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
             return true;
         }
 
-        if (ConfigTable.Find(directive.Name) is not { } parameter || parameter.Is(SettingTraits.NoEffect) || (parameter.Path is { } setting && IsForEveryRole(setting)))
+        if (ConfigTable.Find(directive.Name) is not { } parameter || parameter.Is(SettingTraits.NoEffect)
+            || (parameter.Path is { } setting && IsForEveryRole(setting)))
         {
             return false;
         }
@@ -148,7 +149,8 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     }
 
     private static bool IsForEveryRole(string setting) =>
-        setting == Setting.ReportedVersion.Path || setting.StartsWith("akkakv.log.", StringComparison.Ordinal) || setting.StartsWith("akkakv.tls.", StringComparison.Ordinal);
+        setting == Setting.ReportedVersion.Path || setting.StartsWith("akkakv.log.", StringComparison.Ordinal)
+            || setting.StartsWith("akkakv.tls.", StringComparison.Ordinal);
 
     private string? Problem(RedisDirective directive)
     {

@@ -17,7 +17,8 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     /// <summary>Obsolete directives that Redis and Valkey accept and ignore. They are not CONFIG parameters either.</summary>
     private static readonly HashSet<string> Obsolete =
     [
-        "close-on-replica-write-error", "close-on-slave-write-error", "lua-replicate-commands", "list-max-ziplist-entries", "list-max-ziplist-value", "events-per-io-thread",
+        "close-on-replica-write-error", "close-on-slave-write-error", "lua-replicate-commands", "list-max-ziplist-entries", "list-max-ziplist-value",
+        "events-per-io-thread",
     ];
 
     private readonly ClusterDirectives _cluster = new(settings);
@@ -111,7 +112,8 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             case "daemonize" or "pidfile" when words.Count == 1:
                 TakeProcess(directive);
                 return Parameter(directive);
-            case "cluster-config-file" or "cluster-port" or "cluster-announce-ip" or "cluster-announce-port" or "cluster-announce-bus-port" when words.Count == 1:
+            case "cluster-config-file" or "cluster-port" or "cluster-announce-ip" or "cluster-announce-port" or "cluster-announce-bus-port"
+                when words.Count == 1:
                 return Show(ConfigTable.Find(directive.Name)!, words[0]);
             case "log-format" when words is [var format] && format.Equals("json", StringComparison.OrdinalIgnoreCase):
                 settings.Set("akkakv.log.format", "json", directive);
@@ -123,7 +125,9 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         }
     }
 
-    /// <summary>Without a bind address only the Unix socket is opened, and without that the start is refused. In our own settings, port 0 would mean any free port.</summary>
+    /// <summary>
+    /// Without a bind address only the Unix socket is opened, and without that the start is refused. In our own settings, port 0 would mean any free port.
+    /// </summary>
     private void CheckListens()
     {
         if (_emptyBind is not null)
@@ -173,7 +177,8 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
 
         string rules = string.Join(' ', directive.Words.Skip(1));
         // Unknown commands are reported after all lines are read, because in Redis a module loaded later may define them.
-        if (AclFile.CheckUser(AclFile.AsBytes(name), AclFile.AsBytes(rules), CommandTable.Default) is { } wrong && !wrong.StartsWith("Unknown command", StringComparison.Ordinal))
+        if (AclFile.CheckUser(AclFile.AsBytes(name), AclFile.AsBytes(rules), CommandTable.Default) is { } wrong
+            && !wrong.StartsWith("Unknown command", StringComparison.Ordinal))
         {
             return $"Error in user declaration '{name}': {wrong}";
         }
@@ -283,7 +288,9 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         return SetParameter(parameter, string.Join(' ', directive.Words), directive);
     }
 
-    /// <summary>Validates a parameter's value, and records it for CONFIG GET only. <see cref="ClusterDirectives"/> turns the cluster parameters into settings.</summary>
+    /// <summary>
+    /// Validates a parameter's value, and records it for CONFIG GET only. <see cref="ClusterDirectives"/> turns the cluster parameters into settings.
+    /// </summary>
     private string? Show(ConfigParameter parameter, string value)
     {
         if (parameter.Change(_values, value) is { } wrong)

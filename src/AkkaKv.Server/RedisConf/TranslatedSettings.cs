@@ -3,7 +3,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.RedisConf;
 
-/// <summary>The result of translating a Redis configuration: the settings, each with its source line, and the directives that could not be translated.</summary>
+/// <summary>
+/// The result of translating a Redis configuration: the settings, each with its source line, and the directives that could not be translated.
+/// </summary>
 internal sealed class TranslatedSettings
 {
     private readonly List<string> _notes = [];
@@ -48,7 +50,8 @@ internal sealed class TranslatedSettings
         Layer.Set(path, new SettingEntry(string.Join(',', items), items), new SettingSource(from));
 
     /// <summary>Adds one of Redis's defaults.</summary>
-    public void SetDefault(string path, string text, IReadOnlyList<string>? items = null) => Defaults.Set(path, new SettingEntry(text, items), new SettingSource("Redis's default"));
+    public void SetDefault(string path, string text, IReadOnlyList<string>? items = null) =>
+        Defaults.Set(path, new SettingEntry(text, items), new SettingSource("Redis's default"));
 
     /// <summary>Records an error that prevents the start.</summary>
     public void Refuse(RedisDirective directive, string reason) => Errors.Add(new RedisConfException(directive, reason));

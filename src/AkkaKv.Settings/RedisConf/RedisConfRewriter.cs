@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings.RedisConf;
 
-/// <summary>Updates a redis.conf as CONFIG REWRITE of Redis 7.0 does: comments and the order are kept, a parameter's new lines replace its old ones, and any others are appended.</summary>
+/// <summary>
+/// Updates a redis.conf as CONFIG REWRITE of Redis 7.0 does: comments and the order are kept, a parameter's new lines replace its old ones, and any others are
+/// appended.
+/// </summary>
 /// <remarks>
 /// <para>It reads and writes no files itself. Typical use:</para>
 /// <code>
@@ -13,8 +16,9 @@ namespace AkkaKv.Settings.RedisConf;
 /// DurableFiles.Rewrite(disk, path, text);
 /// </code>
 /// <para>
-/// As in Redis, several empty lines become one, blanks around a line are removed, and a line that is not a directive becomes a comment that begins with <c># ???</c>. Lines of <c>include</c>, <c>rename-command</c>,
-/// <c>loadmodule</c> and of any other parameter that is not passed stay unchanged; included files are not read. The run time grows with the length of the file.
+/// As in Redis, several empty lines become one, blanks around a line are removed, and a line that is not a directive becomes a comment that begins with <c>#
+/// ???</c>. Lines of <c>include</c>, <c>rename-command</c>, <c>loadmodule</c> and of any other parameter that is not passed stay unchanged; included files are
+/// not read. The run time grows with the length of the file.
 /// </para>
 /// </remarks>
 public sealed class RedisConfRewriter
@@ -92,7 +96,8 @@ public sealed class RedisConfRewriter
             _lines.Add(line);
             return;
         }
-        if (NameOf(line.Span) is not { } word || (ConfigTable.Find(word) is null && !OnlyInFiles.Contains(word) && !word.StartsWith(OfSentinel, StringComparison.Ordinal)))
+        if (NameOf(line.Span) is not { } word
+            || (ConfigTable.Find(word) is null && !OnlyInFiles.Contains(word) && !word.StartsWith(OfSentinel, StringComparison.Ordinal)))
         {
             _lines.Add((byte[])[.. "# ??? "u8, .. line.Span]);
             return;

@@ -6,9 +6,15 @@ namespace AkkaKv.Settings.RedisConf;
 /// <summary>Formats the current settings as lines of a redis.conf, as Redis 7.0 writes them.</summary>
 public static class RedisConfValues
 {
-    /// <summary>The parameters of a server, for <see cref="RedisConfRewriter.Rewrite"/>. Immutable parameters with their default value are left out, so that the file keeps its lines for them.</summary>
+    /// <summary>
+    /// The parameters of a server, for <see cref="RedisConfRewriter.Rewrite"/>. Immutable parameters with their default value are left out, so that the file
+    /// keeps its lines for them.
+    /// </summary>
     /// <param name="present">The current settings.</param>
-    /// <param name="userLines">The users, lines of "user NAME rules" with a character for each byte (<see cref="Commands.Host.ServerDefinitions.GetUserLines"/>). With an <c>aclfile</c> they are not written.</param>
+    /// <param name="userLines">
+    /// The users, lines of "user NAME rules" with a character for each byte (<see cref="Commands.Host.ServerDefinitions.GetUserLines"/>). With an
+    /// <c>aclfile</c> they are not written.
+    /// </param>
     /// <param name="defaults">The settings without any file: for a node, <see cref="RedisDefaults"/>. Null: a new <see cref="ServerSettings"/>.</param>
     public static IReadOnlyList<RedisConfParameter> Of(ServerSettings present, string userLines, ServerSettings? defaults = null)
     {

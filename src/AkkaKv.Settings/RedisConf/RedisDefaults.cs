@@ -2,13 +2,16 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Settings.RedisConf;
 
-/// <summary>Redis's defaults, where ours differ. They apply to a node that is started with a redis.conf, so CONFIG REWRITE may leave out only these values.</summary>
+/// <summary>
+/// Redis's defaults, where ours differ. They apply to a node that is started with a redis.conf, so CONFIG REWRITE may leave out only these values.
+/// </summary>
 public static class RedisDefaults
 {
     /// <summary>The parameters, with their values as CONFIG GET shows them.</summary>
     public static IReadOnlyList<(ConfigParameter Parameter, string Value)> All { get; } =
     [
-        (Setting.Bind, "* -::*"), (Setting.DebugCommand, "no"), (Setting.ActiveDefrag, "no"), (Setting.ReplBacklogSize, "1048576"), (Setting.FullSyncDelay, "5"),
+        (Setting.Bind, "* -::*"), (Setting.DebugCommand, "no"), (Setting.ActiveDefrag, "no"), (Setting.ReplBacklogSize, "1048576"),
+        (Setting.FullSyncDelay, "5"),
     ];
 
     /// <summary>The settings that result from an empty redis.conf.</summary>

@@ -9,7 +9,9 @@ public interface IAssignmentEffects
     /// <summary>Sends a data node its shard assignment.</summary>
     /// <param name="node">The node.</param>
     /// <param name="shardName">The node's new shard; empty to release it.</param>
-    /// <param name="nodes">The shard's nodes, its master first. With an empty name: none, or the nodes that stay when a replica leaves a shard without a quorum.</param>
+    /// <param name="nodes">
+    /// The shard's nodes, its master first. With an empty name: none, or the nodes that stay when a replica leaves a shard without a quorum.
+    /// </param>
     void Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes);
 
     /// <summary>Sends a master the new member list of its quorum.</summary>

@@ -1,6 +1,8 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Decides whether a data node that is shutting down may stop, and what must happen first: its shard's slots move away, or spares replace its nodes.</summary>
+/// <summary>
+/// Decides whether a data node that is shutting down may stop, and what must happen first: its shard's slots move away, or spares replace its nodes.
+/// </summary>
 internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, AssignmentTimes times, IAssignmentEffects effects)
 {
     private readonly Dictionary<string, long> _emptied = new(StringComparer.Ordinal);
@@ -41,7 +43,8 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Assi
             return LeaveVerdict.GoAndRelease;
         }
 
-        // Wait for the other nodes of the shard to ask: if they leave too, the shard needs every node until its slots have moved. The node may have waited long before this sentinel first heard from it.
+        // Wait for the other nodes of the shard to ask: if they leave too, the shard needs every node until its slots have moved. The node may have waited long
+        // before this sentinel first heard from it.
         if (waitedMs < times.StaggerMs + AssignmentTimes.GatherMs || now - since < AssignmentTimes.GatherMs)
         {
             return LeaveVerdict.Stay;
@@ -63,7 +66,8 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Assi
 
     private LeaveVerdict DecideForStoppingShard(ShardNode node, Shard shard, ClusterView view, long now)
     {
-        if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && roster.KeepsWorking(other, now)) && !MergesIntoAnother(shard, view, now))
+        if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && roster.KeepsWorking(other, now))
+            && !MergesIntoAnother(shard, view, now))
         {
             if (!HasReplacement(shard, view, now))
             {
@@ -83,7 +87,10 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Assi
         return LeaveVerdict.Stay;
     }
 
-    /// <summary>Handles the case that no shard keeps a majority, but the remaining nodes together form one. The first shard by name then takes the slots while its leaving nodes wait, and the other shards' nodes become the spares that replace them.</summary>
+    /// <summary>
+    /// Handles the case that no shard keeps a majority, but the remaining nodes together form one. The first shard by name then takes the slots while its
+    /// leaving nodes wait, and the other shards' nodes become the spares that replace them.
+    /// </summary>
     private bool MergesIntoAnother(Shard shard, ClusterView view, long now)
     {
         var working = view.Shards.Where(one => roster.Staying(one, now).Any() && roster.IsMajority(one, one.Nodes.Where(node => !node.IsDown))).ToList();
@@ -92,24 +99,33 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Assi
             && working.Exists(other => string.CompareOrdinal(other.Name, shard.Name) < 0 && view.HasOrAwaitsSlots(other.Name) && !IsEmptied(other.Name, now));
     }
 
-    /// <summary>The whole cluster seems to be stopping. Log it, so that an operator who only meant to remove this node learns that it is still needed.</summary>
+    /// <summary>
+    /// The whole cluster seems to be stopping. Log it, so that an operator who only meant to remove this node learns that it is still needed.
+    /// </summary>
     private LeaveVerdict LetGoWithSlots(ShardNode node, Shard shard)
     {
         effects.Log($"{node} may stop, but {shard.Name} keeps its slots, because no other shard keeps running. Start the node again to serve them");
         return LeaveVerdict.Go;
     }
 
-    /// <summary>Whether another shard may still take over this shard's slots: one of its nodes or a spare reserved for it keeps running, or its nodes are down without having been stopped. If no data node at all keeps running, the whole cluster is stopping.</summary>
+    /// <summary>
+    /// Whether another shard may still take over this shard's slots: one of its nodes or a spare reserved for it keeps running, or its nodes are down without
+    /// having been stopped. If no data node at all keeps running, the whole cluster is stopping.
+    /// </summary>
     private bool MayTakeOverLater(Shard shard, ClusterView view, long now)
     {
         var running = roster.Nodes.Where(node => node.Value.IsAlive(now) && !roster.WasToldToStop(node.Key)).Select(node => node.Value.ShardName).ToList();
         return running.Exists(name => name != shard.Name)
-            || (running.Count > 0 && view.Shards.Any(other => other.Name != shard.Name && roster.IsMajority(other, other.Nodes.Where(node => !roster.WasToldToStop(node)))));
+            || (running.Count > 0
+                && view.Shards.Any(other => other.Name != shard.Name && roster.IsMajority(other, other.Nodes.Where(node => !roster.WasToldToStop(node)))));
     }
 
-    /// <summary>Whether a replacement exists: a spare, a node that was just assigned, or a node of the shard that is still catching up and not yet a quorum member.</summary>
+    /// <summary>
+    /// Whether a replacement exists: a spare, a node that was just assigned, or a node of the shard that is still catching up and not yet a quorum member.
+    /// </summary>
     private bool HasReplacement(Shard shard, ClusterView view, long now) =>
-        roster.Nodes.Any(node => node.Value.ShardName.Length == 0 && !roster.IsLeaving(node.Key, now) && (node.Value.IsAlive(now) || node.Value.IsRestarting(now))
+        roster.Nodes.Any(
+            node => node.Value.ShardName.Length == 0 && !roster.IsLeaving(node.Key, now) && (node.Value.IsAlive(now) || node.Value.IsRestarting(now))
             && (roster.FindShardOfMember(node.Key, view, effects) ?? shard).Name == shard.Name)
         || (roster.QuorumMembers.TryGetValue(shard.Name, out var counting) && roster.Staying(shard, now).Any(node => !counting.Contains(node.ToString())));
 }

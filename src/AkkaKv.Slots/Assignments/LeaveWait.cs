@@ -1,7 +1,10 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Decides how long a stopping data node waits for the sentinels' permission.</summary>
-/// <remarks>If the sentinels are silent, they may be restarting, or the whole cluster may be stopping. The other shards show which: while one of their nodes keeps running, the slots can still move there.</remarks>
+/// <remarks>
+/// If the sentinels are silent, they may be restarting, or the whole cluster may be stopping. The other shards show which: while one of their nodes keeps
+/// running, the slots can still move there.
+/// </remarks>
 /// <param name="askedAt">When the stop was requested. Times are monotonic milliseconds.</param>
 /// <param name="timeoutMs"><c>leave-timeout</c>.</param>
 /// <param name="now">The time.</param>

@@ -19,11 +19,13 @@ public static class NodePlacement
     /// <param name="nodesPerShard">The number of nodes per shard.</param>
     /// <param name="names">The names of all current and former shards.</param>
     /// <param name="zoneOf">Gives the zone of a node.</param>
-    public static SparePlacement? Plan(IReadOnlyList<Shard> incomplete, IReadOnlyList<ShardNode> spares, int nodesPerShard, IEnumerable<string> names, Func<ShardNode, string> zoneOf)
+    public static SparePlacement? Plan(
+        IReadOnlyList<Shard> incomplete, IReadOnlyList<ShardNode> spares, int nodesPerShard, IEnumerable<string> names, Func<ShardNode, string> zoneOf)
     {
         // Sort, so that all sentinels use the same order.
         var waiting = spares.OrderBy(node => node.Host, StringComparer.Ordinal).ThenBy(node => node.Port).ToList();
-        if (waiting.Count > 0 && incomplete.OrderBy(shard => shard.Nodes.Count()).ThenBy(shard => shard.Name, StringComparer.Ordinal).FirstOrDefault() is { } neediest)
+        if (waiting.Count > 0 && incomplete.OrderBy(shard => shard.Nodes.Count()).ThenBy(shard => shard.Name, StringComparer.Ordinal)
+            .FirstOrDefault() is { } neediest)
         {
             var newcomer = Choose(waiting, neediest.Nodes, zoneOf);
             return new SparePlacement(neediest.Name, [.. neediest.Nodes, newcomer], [newcomer]);
@@ -43,7 +45,10 @@ public static class NodePlacement
         return new SparePlacement(NextName(names), founders, founders);
     }
 
-    /// <summary>The next member list of a shard's quorum: a new node replaces a lost member or fills a vacancy. Only one node changes at a time. Null if nothing needs to change.</summary>
+    /// <summary>
+    /// The next member list of a shard's quorum: a new node replaces a lost member or fills a vacancy. Only one node changes at a time. Null if nothing needs
+    /// to change.
+    /// </summary>
     /// <param name="counting">The current members.</param>
     /// <param name="alive">The shard's nodes that are alive and not stopping.</param>
     /// <param name="gone">The members that have been down long enough to be replaced.</param>
@@ -72,7 +77,9 @@ public static class NodePlacement
     /// <summary>Whether a name has the form of a generated shard name.</summary>
     public static bool IsGeneratedName(string name) => NumberOf(name) is not null;
 
-    /// <summary>Picks a spare from the zone in which the shard has the fewest nodes. Ties go to the zone with the most spares, which leaves a choice for the next shard.</summary>
+    /// <summary>
+    /// Picks a spare from the zone in which the shard has the fewest nodes. Ties go to the zone with the most spares, which leaves a choice for the next shard.
+    /// </summary>
     private static ShardNode Choose(IEnumerable<ShardNode> spares, IEnumerable<ShardNode> members, Func<ShardNode, string> zoneOf) =>
         spares.GroupBy(zoneOf).MinBy(zone => (members.Count(member => zoneOf(member) == zone.Key), -zone.Count()))!.First();
 
@@ -80,5 +87,6 @@ public static class NodePlacement
     private static string NextName(IEnumerable<string> names) => string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{(names.Max(NumberOf) ?? 0) + 1}");
 
     private static int? NumberOf(string name) =>
-        name.StartsWith(NamePrefix, StringComparison.Ordinal) && int.TryParse(name.AsSpan(NamePrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+        name.StartsWith(NamePrefix, StringComparison.Ordinal)
+            && int.TryParse(name.AsSpan(NamePrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

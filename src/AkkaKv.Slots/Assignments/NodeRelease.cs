@@ -57,7 +57,9 @@ internal sealed class NodeRelease(NodeRoster roster, ZoneRepair repair, Assignme
         }
     }
 
-    /// <summary>A cluster's first shards may take long to load their files. A later shard has no data, so its nodes are released if they cannot serve.</summary>
+    /// <summary>
+    /// A cluster's first shards may take long to load their files. A later shard has no data, so its nodes are released if they cannot serve.
+    /// </summary>
     private bool MayBegin(Shard shard, ClusterView view, long now) =>
         view.Map is null ? roster.KeepsWorking(shard, now) && !roster.IsMasterElsewhere(shard, now) : roster.CanServe(shard, now);
 

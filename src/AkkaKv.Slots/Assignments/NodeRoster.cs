@@ -117,14 +117,17 @@ internal sealed class NodeRoster(int nodesPerShard)
     public void ForgetShard(string shardName) => _counting.Remove(shardName);
 
     /// <summary>The nodes that announce this shard; for the empty name, the spares.</summary>
-    public List<ShardNode> PresentIn(string shardName, long now) => [.. _nodes.Where(node => node.Value.ShardName == shardName && node.Value.IsAlive(now)).Select(node => node.Key)];
+    public List<ShardNode> PresentIn(string shardName, long now) =>
+        [.. _nodes.Where(node => node.Value.ShardName == shardName && node.Value.IsAlive(now)).Select(node => node.Key)];
 
     /// <summary>Whether a shard's quorum members are known. Until a node reports them, the shard looks like one without a quorum.</summary>
     public bool KnowsMembers(string shardName, long now) =>
-        _counting.ContainsKey(shardName) || _nodes.Values.Any(node => node.ShardName == shardName && node.HeardAt - node.Since >= IntroducedMs && node.IsAlive(now));
+        _counting.ContainsKey(shardName) || _nodes.Values.Any(node => node.ShardName == shardName && node.HeardAt - node.Since >= IntroducedMs
+            && node.IsAlive(now));
 
     /// <summary>Whether a node asks for permission to stop.</summary>
-    public bool IsLeaving(ShardNode node, long now) => _leaving.TryGetValue(node with { IsDown = false }, out var leaving) && now - leaving.AskedAt < AssignmentTimes.SilenceMaxMs;
+    public bool IsLeaving(ShardNode node, long now) =>
+        _leaving.TryGetValue(node with { IsDown = false }, out var leaving) && now - leaving.AskedAt < AssignmentTimes.SilenceMaxMs;
 
     /// <summary>Whether a node has asked for permission to stop, and has not come back since.</summary>
     public bool WasToldToStop(ShardNode node) => _leaving.ContainsKey(node with { IsDown = false });
@@ -143,11 +146,18 @@ internal sealed class NodeRoster(int nodesPerShard)
     public bool IsMasterElsewhere(Shard shard, long now) =>
         _nodes.TryGetValue(shard.Master with { IsDown = false }, out var master) && master.ShardName != shard.Name && master.IsAlive(now);
 
-    /// <summary>Whether a node may lack confirmed writes. A member that lost its disk answers at its address, but reports no member state until shortly after it is reassigned to its shard.</summary>
+    /// <summary>
+    /// Whether a node may lack confirmed writes. A member that lost its disk answers at its address, but reports no member state until shortly after it is
+    /// reassigned to its shard.
+    /// </summary>
     public bool MayLackWrites(ShardNode node, Shard shard, long now) =>
-        _mayLackWrites.Contains(node) || (_nodes.TryGetValue(node, out var heard) && (heard.ShardName != shard.Name || now - heard.ShardChangedAt < IntroducedMs));
+        _mayLackWrites.Contains(node)
+            || (_nodes.TryGetValue(node, out var heard) && (heard.ShardName != shard.Name || now - heard.ShardChangedAt < IntroducedMs));
 
-    /// <summary>Whether a quorum member's last announcement is fresh and not older than <paramref name="since"/>. A restarted node answers at its address for seconds before it can report that it lost data.</summary>
+    /// <summary>
+    /// Whether a quorum member's last announcement is fresh and not older than <paramref name="since"/>. A restarted node answers at its address for seconds
+    /// before it can report that it lost data.
+    /// </summary>
     public bool IsUpToDate(ShardNode node, Shard shard, long since, long now) =>
         !_counting.ContainsKey(shard.Name) || (_nodes.TryGetValue(node, out var heard) && heard.HeardAt >= since && heard.IsFresh(now));
 
@@ -155,12 +165,16 @@ internal sealed class NodeRoster(int nodesPerShard)
     public bool IsMajority(Shard shard, IEnumerable<ShardNode> nodes) =>
         _counting.TryGetValue(shard.Name, out var counting) ? nodes.Count(node => counting.Contains(node.ToString())) > counting.Count / 2 : nodes.Any();
 
-    /// <summary>Whether a node is surplus in its shard, because it was replaced while it was down: the quorum is complete without it, and all members are running.</summary>
+    /// <summary>
+    /// Whether a node is surplus in its shard, because it was replaced while it was down: the quorum is complete without it, and all members are running.
+    /// </summary>
     public bool IsSurplus(ShardNode node, Shard shard, long now) =>
-        shard.Master.Id != node.Id && _counting.TryGetValue(shard.Name, out var counting) && counting.Count >= nodesPerShard && !counting.Contains(node.ToString())
+        shard.Master.Id != node.Id && _counting.TryGetValue(shard.Name, out var counting) && counting.Count >= nodesPerShard
+            && !counting.Contains(node.ToString())
         && Staying(shard, now).Count(other => counting.Contains(other.ToString())) == counting.Count;
 
     /// <summary>The watched shard with slots that lists this spare as a quorum member, which happens when a member has lost its disk.</summary>
     public Shard? FindShardOfMember(ShardNode spare, ClusterView view, IAssignmentEffects effects) =>
-        view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && view.HasOrAwaitsSlots(shard.Name) && effects.IsWatched(shard.Name));
+        view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && view.HasOrAwaitsSlots(shard.Name)
+            && effects.IsWatched(shard.Name));
 }

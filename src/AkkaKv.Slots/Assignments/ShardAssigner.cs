@@ -1,7 +1,13 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Assigns data nodes to shards in a cluster without declared shards. New nodes fill vacancies or form new shards, a node that stays down is replaced, and a shard whose nodes are stopping first moves its slots away.</summary>
-/// <remarks>Safety does not depend on this class: leases decide which node writes, and the slot map decides which shard owns a slot. So the sentinels need not agree on assignments. Each acts a few seconds after the previous one in the list of voters, and finds nothing to do if that one has acted.</remarks>
+/// <summary>
+/// Assigns data nodes to shards in a cluster without declared shards. New nodes fill vacancies or form new shards, a node that stays down is replaced, and a
+/// shard whose nodes are stopping first moves its slots away.
+/// </summary>
+/// <remarks>
+/// Safety does not depend on this class: leases decide which node writes, and the slot map decides which shard owns a slot. So the sentinels need not agree on
+/// assignments. Each acts a few seconds after the previous one in the list of voters, and finds nothing to do if that one has acted.
+/// </remarks>
 public sealed class ShardAssigner
 {
     private const long LookEveryMs = 500;
@@ -41,7 +47,10 @@ public sealed class ShardAssigner
         set => _repair.IsOn = value;
     }
 
-    /// <summary>Whether a shard has ended: it was in the slot map, has no slots left, and its master is no longer watched. A node of that shard that comes back is released.</summary>
+    /// <summary>
+    /// Whether a shard has ended: it was in the slot map, has no slots left, and its master is no longer watched. A node of that shard that comes back is
+    /// released.
+    /// </summary>
     public static bool IsOver(string shardName, ClusterView view) =>
         view.Map is { } map && map.Shards.Contains(shardName) && view.Find(shardName) is null && !view.HasOrAwaitsSlots(shardName);
 
@@ -70,14 +79,18 @@ public sealed class ShardAssigner
     /// <param name="members">The members as of the node's last contact with a master; empty if it never had one. Used until the shard's master reports.</param>
     public void HearMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members) => _roster.HearMemberState(node, isWhole, members);
 
-    /// <summary>Records the configured members of a node that has had no contact with a master since it lost its data. They may be stale, so they are used only to keep those spares out of other shards.</summary>
+    /// <summary>
+    /// Records the configured members of a node that has had no contact with a master since it lost its data. They may be stale, so they are used only to keep
+    /// those spares out of other shards.
+    /// </summary>
     public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members) => _roster.HearConfiguredMembers(node, members);
 
     /// <summary>A data node reports its zone and the state of its replication.</summary>
     public void HearCondition(ShardNode node, NodeReplicationStatus condition) => _roster.HearCondition(node, condition);
 
     /// <summary>The nodes that have no shard.</summary>
-    public IReadOnlyList<ZonedNode> GetSpares(long now) => [.. _roster.PresentIn("", now).OrderBy(node => node.ToString(), StringComparer.Ordinal).Select(_roster.Locate)];
+    public IReadOnlyList<ZonedNode> GetSpares(long now) =>
+        [.. _roster.PresentIn("", now).OrderBy(node => node.ToString(), StringComparer.Ordinal).Select(_roster.Locate)];
 
     /// <summary>Records the quorum members that a master reports, and sends it a new member list if one is needed.</summary>
     public void Hear(ShardNode master, IReadOnlyList<string> members, ClusterView view, long now)
@@ -127,7 +140,9 @@ public sealed class ShardAssigner
         }
     }
 
-    /// <summary>Answers a node's request to stop. Until this sentinel's delay has passed it answers "stay", which also shows the node that a sentinel is alive.</summary>
+    /// <summary>
+    /// Answers a node's request to stop. Until this sentinel's delay has passed it answers "stay", which also shows the node that a sentinel is alive.
+    /// </summary>
     /// <param name="node">The node.</param>
     /// <param name="shardName">The node's shard.</param>
     /// <param name="waitedMs">How long the node has been asking.</param>
@@ -212,7 +227,8 @@ public sealed class ShardAssigner
     private void BeginCluster(ClusterView view, bool isNew, long now)
     {
         var isReady = isNew && view.Shards.Count > 0
-            && view.Shards.All(shard => !shard.Master.IsDown && _roster.KeepsWorking(shard, now) && (_roster.QuorumMembers.ContainsKey(shard.Name) || IsHalfThere(shard)));
+            && view.Shards.All(shard => !shard.Master.IsDown && _roster.KeepsWorking(shard, now)
+            && (_roster.QuorumMembers.ContainsKey(shard.Name) || IsHalfThere(shard)));
         _readySince = isReady ? _readySince ?? now : null;
         if (now - _readySince >= AssignmentTimes.GatherMs + _times.StaggerMs)
         {

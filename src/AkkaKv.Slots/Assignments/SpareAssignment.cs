@@ -1,7 +1,8 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Assigns spare nodes to shards: back to the shard whose quorum lists them, to a shard that lacks a node, or to a new shard.</summary>
-internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving, NodeRelease release, ZoneRepair repair, AssignmentTimes times, IAssignmentEffects effects)
+internal sealed class SpareAssignment(
+    NodeRoster roster, LeavePermission leaving, NodeRelease release, ZoneRepair repair, AssignmentTimes times, IAssignmentEffects effects)
 {
     /// <summary>How long spares of one zone wait for spares of other zones before they form a shard together.</summary>
     private const long OtherZonesMs = 5_000;
@@ -19,7 +20,8 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
     public void Tick(ClusterView view, long now)
     {
         var incomplete = FindIncomplete(view, now);
-        var spares = roster.Nodes.Where(node => IsWaiting(node.Value, now) && !roster.IsLeaving(node.Key, now) && repair.DestinationOf(node.Key) is null).Select(node => node.Key).ToList();
+        var spares = roster.Nodes.Where(node => IsWaiting(node.Value, now) && !roster.IsLeaving(node.Key, now) && repair.DestinationOf(node.Key) is null)
+            .Select(node => node.Key).ToList();
         if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewcomers(incomplete, spares, view, now)) is not { } placement)
         {
             return;
@@ -35,7 +37,11 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
         }
     }
 
-    /// <summary>Finds a shard with slots whose members this sentinel does not know, after a restart or a loss of state. Any spare may be one of them, and the shard cannot replace a majority that was assigned elsewhere. So the spares are left to a better informed sentinel, or wait until an operator removes the shard.</summary>
+    /// <summary>
+    /// Finds a shard with slots whose members this sentinel does not know, after a restart or a loss of state. Any spare may be one of them, and the shard
+    /// cannot replace a majority that was assigned elsewhere. So the spares are left to a better informed sentinel, or wait until an operator removes the
+    /// shard.
+    /// </summary>
     public string? FindUnknown(ClusterView view, long now) => view.Map?.Shards.FirstOrDefault(name =>
         view.HasOrAwaitsSlots(name) && !effects.IsRemoved(name) && !(effects.IsWatched(name) && roster.KnowsMembers(name, now)));
 
@@ -64,7 +70,11 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
         return incomplete;
     }
 
-    /// <summary>Returns a quorum member that comes back with an empty disk to its shard. This happens at once if the shard lacks a majority: only a serving master can change the members, so no other node could help. The master also returns at once: it answers at its old address, so its shard does not appear to lack a node.</summary>
+    /// <summary>
+    /// Returns a quorum member that comes back with an empty disk to its shard. This happens at once if the shard lacks a majority: only a serving master can
+    /// change the members, so no other node could help. The master also returns at once: it answers at its old address, so its shard does not appear to lack a
+    /// node.
+    /// </summary>
     private SparePlacement? PlanReturn(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
     {
         foreach (var spare in spares)
@@ -117,7 +127,8 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
 
     /// <summary>Nodes that are started together do not arrive at the same moment, and a short wait costs less than a zone repair.</summary>
     private bool AwaitsOtherZones(IReadOnlyList<ShardNode> founders, long now) =>
-        CountZones(founders) < founders.Count && CountZones(roster.Nodes.Keys) > 1 && founders.Any(node => now - roster.Nodes[node].Since < OtherZonesMs + times.StaggerMs);
+        CountZones(founders) < founders.Count && CountZones(roster.Nodes.Keys) > 1
+            && founders.Any(node => now - roster.Nodes[node].Since < OtherZonesMs + times.StaggerMs);
 
     private int CountZones(IEnumerable<ShardNode> nodes) => nodes.DistinctBy(node => roster.Locate(node).Zone).Count();
 
@@ -125,9 +136,12 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
 
     /// <summary>Whether a spare may be a member of a quorum whose members this sentinel has not learned since it started.</summary>
     private bool MayBeMember(ShardNode spare, ClusterView view) => roster.Nodes.Values.Any(node =>
-        node.ConfiguredMembers.Contains(spare.ToString()) && !roster.QuorumMembers.ContainsKey(node.ShardName) && view.HasOrAwaitsSlots(node.ShardName) && effects.IsWatched(node.ShardName));
+        node.ConfiguredMembers.Contains(spare.ToString()) && !roster.QuorumMembers.ContainsKey(node.ShardName) && view.HasOrAwaitsSlots(node.ShardName)
+            && effects.IsWatched(node.ShardName));
 
-    /// <summary>A master that has lost its disk joins no other shard until it is replaced, because its shard's clients and replicas are still sent to its address.</summary>
+    /// <summary>
+    /// A master that has lost its disk joins no other shard until it is replaced, because its shard's clients and replicas are still sent to its address.
+    /// </summary>
     private bool IsNamedAsMaster(ShardNode spare, ClusterView view) =>
         view.Shards.Any(shard => shard.Master.Id == spare.Id && view.HasOrAwaitsSlots(shard.Name) && effects.IsWatched(shard.Name));
 
@@ -135,11 +149,14 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
     private List<ShardNode> NodesForNewcomer(SparePlacement placement)
     {
         var counting = roster.QuorumMembers.GetValueOrDefault(placement.ShardName, []);
-        var others = placement.Nodes.Skip(1).SkipLast(1).OrderBy(node => counting.Contains(node.ToString()) ? 0 : 1).Take(Math.Max(0, roster.NodesPerShard - 2));
+        var others = placement.Nodes.Skip(1).SkipLast(1).OrderBy(node => counting.Contains(node.ToString()) ? 0 : 1)
+            .Take(Math.Max(0, roster.NodesPerShard - 2));
         return [placement.Nodes[0], .. others, placement.Nodes[^1]];
     }
 
-    /// <summary>Finds a shard with slots that an operator has removed. A shard whose nodes still announce it is skipped, because it will be watched again.</summary>
+    /// <summary>
+    /// Finds a shard with slots that an operator has removed. A shard whose nodes still announce it is skipped, because it will be watched again.
+    /// </summary>
     private string? FindGivenUp(ClusterView view) => view.Map?.Shards.FirstOrDefault(name =>
         effects.IsRemoved(name) && view.Map.RangesOf(name).Count > 0 && !roster.Nodes.Values.Any(node => node.ShardName == name));
 

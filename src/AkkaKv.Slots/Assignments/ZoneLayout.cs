@@ -19,7 +19,8 @@ public sealed record ZonedShard(string Name, IReadOnlyList<ZonedNode> Members, b
     public IEnumerable<ZonedNode> Replicas => Members.Skip(1);
 
     /// <summary>The same shard after one node has joined and another has left; either may be null.</summary>
-    public ZonedShard With(ZonedNode? incoming, ZonedNode? outgoing) => this with { Members = [.. Members.Where(member => member != outgoing).Append(incoming).OfType<ZonedNode>()] };
+    public ZonedShard With(ZonedNode? incoming, ZonedNode? outgoing) =>
+        this with { Members = [.. Members.Where(member => member != outgoing).Append(incoming).OfType<ZonedNode>()] };
 
     /// <inheritdoc/>
     public bool Equals(ZonedShard? other) => other is not null && (Name, HasQuorum) == (other.Name, other.HasQuorum) && Members.SequenceEqual(other.Members);
@@ -58,5 +59,7 @@ public sealed record ZoneStep(string ShardName, ZonedNode? Incoming, ZonedNode? 
 {
     /// <inheritdoc/>
     public override string ToString() =>
-        Incoming is null ? $"{Outgoing} leaves {ShardName}" : Outgoing is null ? $"{Incoming} joins {ShardName}" : $"{Incoming} replaces {Outgoing} in {ShardName}";
+        Incoming is null ? $"{Outgoing} leaves {ShardName}" : Outgoing is null
+            ? $"{Incoming} joins {ShardName}"
+            : $"{Incoming} replaces {Outgoing} in {ShardName}";
 }

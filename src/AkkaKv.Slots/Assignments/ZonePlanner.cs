@@ -1,7 +1,11 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Finds the next step towards shards that survive the loss of any one zone.</summary>
-/// <remarks>A shard's excess is the number of its members in one zone beyond those that it can afford to lose. Each step starts a shortest sequence, of at most three steps in two shards, that lowers the cluster's excess and never raises it. So the repair terminates, and it needs no state: the rest of a sequence follows from the layout after its first step.</remarks>
+/// <remarks>
+/// A shard's excess is the number of its members in one zone beyond those that it can afford to lose. Each step starts a shortest sequence, of at most three
+/// steps in two shards, that lowers the cluster's excess and never raises it. So the repair terminates, and it needs no state: the rest of a sequence follows
+/// from the layout after its first step.
+/// </remarks>
 /// <param name="nodesPerShard">The number of nodes per shard.</param>
 public sealed class ZonePlanner(int nodesPerShard)
 {
@@ -31,7 +35,10 @@ public sealed class ZonePlanner(int nodesPerShard)
         return layout.Free.Count > 0 ? Replace(layout)?.First : Lend(layout);
     }
 
-    /// <summary>Finds a shard that is one member short and may have lent a replica. Without a quorum, only a shard that is entirely in one zone lends; any other is short for a different reason.</summary>
+    /// <summary>
+    /// Finds a shard that is one member short and may have lent a replica. Without a quorum, only a shard that is entirely in one zone lends; any other is
+    /// short for a different reason.
+    /// </summary>
     public ZonedShard? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
         shard.Members.Count == nodesPerShard - 1 && shard.Members.Count >= LenderMembersMin && (shard.HasQuorum || Cost(shard, shard.Members[0]) > 0));
 
@@ -51,7 +58,8 @@ public sealed class ZonePlanner(int nodesPerShard)
                     {
                         1 => Gain(shard, incoming, outgoing) > 0,
                         2 => crowded.Exists(other => other != shard && Improves(other, outgoing)),
-                        _ => Excess(shard) > 0 && Openings(shards.Where(other => other != shard), outgoing).Any(next => Improves(shard.With(incoming, outgoing), next.Outgoing)),
+                        _ => Excess(shard) > 0 && Openings(shards.Where(other => other != shard), outgoing)
+                            .Any(next => Improves(shard.With(incoming, outgoing), next.Outgoing)),
                     };
                     if (helps)
                     {
@@ -66,7 +74,8 @@ public sealed class ZonePlanner(int nodesPerShard)
 
     /// <summary>Without a free node, a shard that is already at risk lends a replica to another shard, and gets the replaced node in return.</summary>
     private ZoneStep? Lend(ZoneLayout layout) => nodesPerShard <= LenderMembersMin ? null : Complete(layout)
-        .SelectMany(shard => shard.Replicas.Where(replica => Exchange(shard.With(null, replica), replica, layout) is not null).Select(replica => new ZoneStep(shard.Name, null, replica)))
+        .SelectMany(shard => shard.Replicas.Where(replica => Exchange(shard.With(null, replica), replica, layout) is not null)
+        .Select(replica => new ZoneStep(shard.Name, null, replica)))
         .FirstOrDefault();
 
     private ZoneStep? Refill(ZonedShard lacking, ZoneLayout layout)
@@ -82,12 +91,16 @@ public sealed class ZonePlanner(int nodesPerShard)
     /// <summary>The step that swaps a free node into another shard, when its zone does not suit the shard that lacks a member.</summary>
     private ZoneStep? Exchange(ZonedShard lacking, ZonedNode node, ZoneLayout layout) => Cost(lacking, node) == 0 ? null
         : Openings(Complete(layout).Where(other => other.Name != lacking.Name), node)
-            .Select(opening => (Step: new ZoneStep(opening.Shard.Name, node, opening.Outgoing), Gain: Gain(opening.Shard, node, opening.Outgoing) + 1 - Cost(lacking, opening.Outgoing)))
+            .Select(opening => (Step: new ZoneStep(opening.Shard.Name, node, opening.Outgoing),
+                Gain: Gain(opening.Shard, node, opening.Outgoing) + 1 - Cost(lacking, opening.Outgoing)))
             .Where(choice => choice.Gain > 0)
             .OrderByDescending(choice => choice.Gain)
             .FirstOrDefault().Step;
 
-    /// <summary>Finishes a replacement that has only added its node, because the shard has no quorum or its master changed halfway. An extra member that blocks no repair stays, because an operator may have added it.</summary>
+    /// <summary>
+    /// Finishes a replacement that has only added its node, because the shard has no quorum or its master changed halfway. An extra member that blocks no
+    /// repair stays, because an operator may have added it.
+    /// </summary>
     private ZoneStep? Trim(ZoneLayout layout)
     {
         var lacking = FindShort(layout);
@@ -112,12 +125,14 @@ public sealed class ZonePlanner(int nodesPerShard)
 
     /// <summary>The replicas of other zones that a node can replace without raising their shard's excess.</summary>
     private IEnumerable<(ZonedShard Shard, ZonedNode Outgoing)> Openings(IEnumerable<ZonedShard> shards, ZonedNode incoming) =>
-        shards.SelectMany(shard => shard.Replicas.Where(replica => replica.Zone != incoming.Zone && Gain(shard, incoming, replica) >= 0).Select(replica => (shard, replica)));
+        shards.SelectMany(
+            shard => shard.Replicas.Where(replica => replica.Zone != incoming.Zone && Gain(shard, incoming, replica) >= 0).Select(replica => (shard, replica)));
 
     private bool Improves(ZonedShard shard, ZonedNode incoming) => shard.Replicas.Any(replica => Gain(shard, incoming, replica) > 0);
 
     /// <summary>By how much a replacement lowers a shard's excess.</summary>
-    private int Gain(ZonedShard shard, ZonedNode incoming, ZonedNode outgoing) => (CountIn(shard, outgoing.Zone) > PerZoneMax(shard) ? 1 : 0) - Cost(shard, incoming);
+    private int Gain(ZonedShard shard, ZonedNode incoming, ZonedNode outgoing) =>
+        (CountIn(shard, outgoing.Zone) > PerZoneMax(shard) ? 1 : 0) - Cost(shard, incoming);
 
     /// <summary>By how much one more member raises a shard's excess.</summary>
     private int Cost(ZonedShard shard, ZonedNode incoming) => CountIn(shard, incoming.Zone) >= PerZoneMax(shard) ? 1 : 0;

@@ -1,7 +1,10 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Carries out the steps of the <see cref="ZonePlanner"/>, one at a time in the whole cluster.</summary>
-/// <remarks>The next order follows from the current layout, so any sentinel can continue a repair. While a member is down there is no step, and the normal rules refill the shards. Write safety does not depend on this class: a master changes its quorum safely whatever it is ordered, and a quorum member refuses to leave.</remarks>
+/// <remarks>
+/// The next order follows from the current layout, so any sentinel can continue a repair. While a member is down there is no step, and the normal rules refill
+/// the shards. Write safety does not depend on this class: a master changes its quorum safely whatever it is ordered, and a quorum member refuses to leave.
+/// </remarks>
 internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssignmentEffects effects)
 {
     /// <summary>How long all shards must have been healthy before a step begins.</summary>
@@ -45,11 +48,13 @@ internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssi
     public string? DestinationOf(ShardNode node) => _active?.Incoming?.Node == node ? _active.ShardName : null;
 
     /// <summary>Whether a shard that lacks a member is about to get one.</summary>
-    public bool IsRefilling(string shardName, long now) => _refilled is { } refilled && refilled.ShardName == shardName && now - refilled.SeenAt < AssignmentTimes.RestartMs;
+    public bool IsRefilling(string shardName, long now) =>
+        _refilled is { } refilled && refilled.ShardName == shardName && now - refilled.SeenAt < AssignmentTimes.RestartMs;
 
     /// <summary>Describes the next step for an operator; null if there is none.</summary>
     public string? Explain() => _plan.Step is not { } step ? null
-        : $"to spread the shards over the zones, {step}{(_active is not null ? "" : IsOn ? "; this has taken too long, and is tried again later" : " when the balance is resumed")}";
+        : $"to spread the shards over the zones, "
+            + $"{step}{(_active is not null ? "" : IsOn ? "; this has taken too long, and is tried again later" : " when the balance is resumed")}";
 
     /// <summary>Finds the current step, and issues its next order if that is due.</summary>
     public void Tick(ClusterView view, long now)

@@ -8,7 +8,8 @@ internal sealed class ZoneSurvey(NodeRoster roster, AssignmentTimes times, IAssi
     /// <summary>The layout; null while a member is down, stopping or on an earlier release, or a shard is unknown.</summary>
     public ZoneLayout? Read(ClusterView view, long now)
     {
-        _downSince = view.Shards.SelectMany(shard => shard.Replicas).Where(node => node.IsDown).Distinct().ToDictionary(node => node, node => _downSince.GetValueOrDefault(node, now));
+        _downSince = view.Shards.SelectMany(shard => shard.Replicas).Where(node => node.IsDown).Distinct()
+            .ToDictionary(node => node, node => _downSince.GetValueOrDefault(node, now));
         if (!view.IsComplete || !times.IsWarm(now))
         {
             return null;
@@ -31,7 +32,8 @@ internal sealed class ZoneSurvey(NodeRoster roster, AssignmentTimes times, IAssi
             free.AddRange(present[shard.Name].Except(members));
         }
 
-        return new ZoneLayout(shards, [.. free.Where(node => CanTakePart(node) && !roster.WasToldToStop(node)).Select(node => new FreeNode(roster.Locate(node), roster.Nodes[node].ShardName))]);
+        return new ZoneLayout(shards, [.. free.Where(node => CanTakePart(node) && !roster.WasToldToStop(node))
+            .Select(node => new FreeNode(roster.Locate(node), roster.Nodes[node].ShardName))]);
     }
 
     /// <summary>Whether a node follows its shard's master, has every write that it confirmed, and has the latest member list.</summary>

@@ -35,7 +35,9 @@ internal sealed record BackupOptions(string Program, string[] Parts, int Keys, i
             arguments.Number("--rounds", quick ? 1 : 5, max: 100),
             arguments.Number("--base-port", 27_000, max: 65_000));
         arguments.End();
-        return options.Parts.Except(Measurements.Keys).FirstOrDefault() is { } unknown ? throw new FormatException($"--parts: '{unknown}' is unknown.") : options;
+        return options.Parts.Except(Measurements.Keys).FirstOrDefault() is { } unknown
+            ? throw new FormatException($"--parts: '{unknown}' is unknown.")
+            : options;
     }
 
     public int Execute()

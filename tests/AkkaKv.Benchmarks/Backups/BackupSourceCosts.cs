@@ -86,7 +86,8 @@ internal static class BackupSourceCosts
         var replica = options.StartNode();
         using var connection = new RespConnection(replica.Port);
         connection.Call($"REPLICAOF 127.0.0.1 {master.Port}");
-        return SpinWait.SpinUntil(() => connection.Call("INFO replication").Contains("master_link_status:up", StringComparison.Ordinal), TimeSpan.FromMinutes(2))
+        return SpinWait.SpinUntil(
+            () => connection.Call("INFO replication").Contains("master_link_status:up", StringComparison.Ordinal), TimeSpan.FromMinutes(2))
             ? replica
             : throw new TimeoutException("The replica did not attach.");
     }

@@ -7,7 +7,9 @@ internal static class BackupToolCosts
 {
     private const double Megabyte = 1024 * 1024;
 
-    /// <summary>A restore into a node that has just started, beside the start of each peer with the same file. Both times include the start of the process.</summary>
+    /// <summary>
+    /// A restore into a node that has just started, beside the start of each peer with the same file. Both times include the start of the process.
+    /// </summary>
     public static void MeasureRestore(BackupOptions options)
     {
         using var archive = new ScratchArchive();

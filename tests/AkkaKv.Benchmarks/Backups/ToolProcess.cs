@@ -15,7 +15,8 @@ internal sealed class ToolProcess : IDisposable
 
     public ToolProcess(string program, params string[] arguments)
     {
-        _process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        _process = Process.Start(
+            new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true })!;
         _process.OutputDataReceived += (_, line) => _lines.Enqueue(line.Data ?? "");
         _process.ErrorDataReceived += (_, line) => _lines.Enqueue(line.Data ?? "");
         _process.BeginOutputReadLine();
@@ -72,5 +73,6 @@ internal sealed class ToolProcess : IDisposable
         _process.Dispose();
     }
 
-    private InvalidOperationException Failure() => new($"akkakv {string.Join(' ', _process.StartInfo.ArgumentList)} has failed:\n{string.Join('\n', _lines.TakeLast(10))}");
+    private InvalidOperationException Failure() =>
+        new($"akkakv {string.Join(' ', _process.StartInfo.ArgumentList)} has failed:\n{string.Join('\n', _lines.TakeLast(10))}");
 }

@@ -68,7 +68,10 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
         }
     }
 
-    /// <summary>Runs misbehaving peers: a client that requests a lot and never reads, and a replica that stops reading after its snapshot. Each stays for a third of the time.</summary>
+    /// <summary>
+    /// Runs misbehaving peers: a client that requests a lot and never reads, and a replica that stops reading after its snapshot. Each stays for a third of the
+    /// time.
+    /// </summary>
     public void RunStalledPeers(TimeSpan duration)
     {
         Thread.Sleep(duration / 6);

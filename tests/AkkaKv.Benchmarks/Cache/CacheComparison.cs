@@ -2,7 +2,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Cache;
 
-/// <summary>Compares full caches: an AkkaKv node and redis-server get the same requests at the same time, under each eviction policy in turn, while a client and a replica stall. The figures cover the second half of each policy's run.</summary>
+/// <summary>
+/// Compares full caches: an AkkaKv node and redis-server get the same requests at the same time, under each eviction policy in turn, while a client and a
+/// replica stall. The figures cover the second half of each policy's run.
+/// </summary>
 internal static class CacheComparison
 {
     public static int Execute(CacheOptions options)
@@ -12,7 +15,8 @@ internal static class CacheComparison
             return 2;
         }
 
-        Console.WriteLine($"maxmemory {options.Megabytes} MB, values of {16 * options.Scale} bytes to {16 * options.Scale} KB, {options.Rate:N0} writes and as many reads a second, {options.Duration.TotalSeconds:N0} s in all; AkkaKv / Redis");
+        Console.WriteLine($"maxmemory {options.Megabytes} MB, values of {16 * options.Scale} bytes to {16 * options.Scale} KB, {options.Rate:N0} writes and as "
+            + $"many reads a second, {options.Duration.TotalSeconds:N0} s in all; AkkaKv / Redis");
         Console.WriteLine();
         Console.WriteLine("| policy | keys | hit rate, % | resident, MB | evicted | refused writes | longest wait, ms |");
         Console.WriteLine("|---|---|---|---|---|---|---|");
@@ -20,8 +24,10 @@ internal static class CacheComparison
         {
             using var redis = ServerProcess.StartRedis("--maxmemory", $"{options.Megabytes}mb", "--maxmemory-policy", policy);
             using var node = ServerProcess.StartAkkaKv(
-                options.AkkaKvProgram, "akkakv.persistence.save=", "akkakv.replication.backlog-size=1mb", $"akkakv.keyspace.max-memory={options.Megabytes}mb", $"akkakv.keyspace.eviction.policy={policy}");
-            Task<CacheFigures>[] lives = [.. new[] { node, redis }.Select(server => Task.Factory.StartNew(() => Live(server, options), TaskCreationOptions.LongRunning))];
+                options.AkkaKvProgram, "akkakv.persistence.save=", "akkakv.replication.backlog-size=1mb", $"akkakv.keyspace.max-memory={options.Megabytes}mb",
+                $"akkakv.keyspace.eviction.policy={policy}");
+            Task<CacheFigures>[] lives =
+                [.. new[] { node, redis }.Select(server => Task.Factory.StartNew(() => Live(server, options), TaskCreationOptions.LongRunning))];
             var (ours, theirs) = (lives[0].GetAwaiter().GetResult(), lives[1].GetAwaiter().GetResult());
             Console.WriteLine(
                 $"| {policy} | {Compare(ours.Keys, theirs.Keys)} | {ours.HitRate:F1} / {theirs.HitRate:F1} | {Compare(ours.ResidentMb, theirs.ResidentMb)} "
@@ -53,7 +59,8 @@ internal static class CacheComparison
         var evicted = (connection.InfoNumber("stats", "evicted_keys") ?? 0) - evictedBefore;
         guests.Wait();
         return new CacheFigures(
-            keys / samples, 100.0 * clients.Hits / Math.Max(1, clients.Hits + clients.Misses), resident / samples / (1 << 20), evicted, clients.Refused, clients.Longest.TotalMilliseconds);
+            keys / samples, 100.0 * clients.Hits / Math.Max(1, clients.Hits + clients.Misses), resident / samples / (1 << 20), evicted, clients.Refused,
+            clients.Longest.TotalMilliseconds);
     }
 
     private sealed record CacheFigures(double Keys, double HitRate, double ResidentMb, double Evicted, double Refused, double LongestMs);

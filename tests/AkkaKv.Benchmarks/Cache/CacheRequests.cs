@@ -3,7 +3,10 @@ using System.Text.Unicode;
 
 namespace AkkaKv.Benchmarks.Cache;
 
-/// <summary>The cache workload, as a numbered list of requests that is the same for every server: alternating reads and writes, skewed key popularity, values of a few bytes to 16 KB, and expiries of a second to a minute. The most popular 2 % of the keys do not expire.</summary>
+/// <summary>
+/// The cache workload, as a numbered list of requests that is the same for every server: alternating reads and writes, skewed key popularity, values of a few
+/// bytes to 16 KB, and expiries of a second to a minute. The most popular 2 % of the keys do not expire.
+/// </summary>
 /// <param name="scale">Multiplier of the value sizes.</param>
 internal sealed class CacheRequests(int scale)
 {

@@ -7,7 +7,10 @@ using static AkkaKv.Benchmarks.Documents.SampleDocuments;
 
 namespace AkkaKv.Benchmarks.Documents;
 
-/// <summary>Compares JSON documents with hashes, and Bloom filters with sets, on one AkkaKv node, because no build of Redis with its modules is available. The requests take turns in random order, and a ratio is the median of the rounds' ratios.</summary>
+/// <summary>
+/// Compares JSON documents with hashes, and Bloom filters with sets, on one AkkaKv node, because no build of Redis with its modules is available. The requests
+/// take turns in random order, and a ratio is the median of the rounds' ratios.
+/// </summary>
 internal static class DocumentComparison
 {
     private const int Connections = 50;
@@ -29,7 +32,8 @@ internal static class DocumentComparison
         .. InLarge("object of 1,000 records", $"nested $.item#.{Field}", RecordsInLarge),
         .. InLarge("array of 1,000 records", $"list $[500].{Field}", 1),
         (new("BF.ADD, known item", "BF.ADD filter item:#", Items), new("SADD, known member", "SADD set item:#", Items), Goal.BloomRate),
-        (new("BF.ADD, new item", "BF.ADD fresh item:#", 0, $"DEL fresh;BF.RESERVE fresh 0.01 {Items}"), new("SADD, new member", "SADD fresh item:#", 0, "DEL fresh"), Goal.BloomRate),
+        (new("BF.ADD, new item", "BF.ADD fresh item:#", 0, $"DEL fresh;BF.RESERVE fresh 0.01 {Items}"),
+            new("SADD, new member", "SADD fresh item:#", 0, "DEL fresh"), Goal.BloomRate),
     ];
 
     public static int Execute(DocumentOptions options)
@@ -81,7 +85,8 @@ internal static class DocumentComparison
             }
         }
 
-        Markdown.Header(["request", "compared with", .. Pipelines.Select(pipeline => $"ratio of rates, -P {pipeline}"), $"thousands a second, -P {Pipelines[^1]}"]);
+        Markdown.Header(
+            ["request", "compared with", .. Pipelines.Select(pipeline => $"ratio of rates, -P {pipeline}"), $"thousands a second, -P {Pipelines[^1]}"]);
         foreach (var (measured, baseline, _) in Pairs)
         {
             var rate = Estimate.Of(rates[(measured, Pipelines[^1])]).Median / 1000;
@@ -90,10 +95,12 @@ internal static class DocumentComparison
 
         foreach (var pairs in Pairs.GroupBy(pair => pair.Goal))
         {
-            pairs.Key.Record(pairs.SelectMany(pair => Pipelines.Select(pipeline => ($"{pair.Measured.Name} -P {pipeline}", Ratio(pair.Measured, pair.Baseline, pipeline).Median))));
+            pairs.Key.Record(pairs.SelectMany(
+                pair => Pipelines.Select(pipeline => ($"{pair.Measured.Name} -P {pipeline}", Ratio(pair.Measured, pair.Baseline, pipeline).Median))));
         }
 
-        Estimate Ratio(Request measured, Request baseline, int pipeline) => Estimate.Of(rates[(measured, pipeline)].Zip(rates[(baseline, pipeline)], (one, other) => one / other));
+        Estimate Ratio(Request measured, Request baseline, int pipeline) =>
+            Estimate.Of(rates[(measured, pipeline)].Zip(rates[(baseline, pipeline)], (one, other) => one / other));
     }
 
     private static void Fill(ServerProcess server, RespConnection connection, int items)

@@ -1,6 +1,8 @@
 namespace AkkaKv.Benchmarks.Engine;
 
-/// <summary>Commands that must not allocate, with their data. Commands that add are paired with commands that remove, so the size of the data stays constant.</summary>
+/// <summary>
+/// Commands that must not allocate, with their data. Commands that add are paired with commands that remove, so the size of the data stays constant.
+/// </summary>
 /// <param name="Name">What the table shows.</param>
 /// <param name="Prepare">Commands that fill an empty data set, executed many times; none: the data set of numbered strings.</param>
 /// <param name="Commands">What is measured; one operation is one of them.</param>

@@ -6,7 +6,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Failover;
 
-/// <summary>Fails over a topology's master repeatedly while a client writes through the router. The old master must return and catch up as a replica before the next trial.</summary>
+/// <summary>
+/// Fails over a topology's master repeatedly while a client writes through the router. The old master must return and catch up as a replica before the next
+/// trial.
+/// </summary>
 internal sealed class FailoverTrials : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
@@ -28,7 +31,8 @@ internal sealed class FailoverTrials : IDisposable
         _sentinel = new IPEndPoint(network is null ? IPAddress.Loopback : HostNetwork.Center, options.BasePort + 11);
         if (network is null)
         {
-            _processes.Add(Start(new ProcessStartInfo(options.AkkaKvProgram, ["local", "--base-port", $"{options.BasePort}", "--data-dir", _directory, "--verbose", .. options.Sets])));
+            _processes.Add(Start(new ProcessStartInfo(
+                options.AkkaKvProgram, ["local", "--base-port", $"{options.BasePort}", "--data-dir", _directory, "--verbose", .. options.Sets])));
         }
         else
         {
@@ -164,7 +168,8 @@ internal sealed class FailoverTrials : IDisposable
         Await("a write", () => writer.Written > written);
         var gap = writer.TakeLongestGap().TotalMilliseconds;
 
-        // Sentinels take a silence of up to three times down-after for a late answer, and after three of those in a minute they wait longer in every further trial.
+        // Sentinels take a silence of up to three times down-after for a late answer, and after three of those in a minute they wait longer in every further
+        // trial.
         if (kind is FailoverKind.Stop or FailoverKind.Cut)
         {
             Thread.Sleep(TimeSpan.FromMilliseconds(2.5 * gap));
@@ -172,7 +177,8 @@ internal sealed class FailoverTrials : IDisposable
 
         if (kind == FailoverKind.Kill)
         {
-            _processes.Add(Start(new ProcessStartInfo(_options.AkkaKvProgram, ["node", Directory.GetFiles(_directory, $"*-{old.Port}.conf").Single(), .. _options.Sets])));
+            _processes.Add(
+                Start(new ProcessStartInfo(_options.AkkaKvProgram, ["node", Directory.GetFiles(_directory, $"*-{old.Port}.conf").Single(), .. _options.Sets])));
         }
         else if (kind == FailoverKind.Stop)
         {

@@ -21,6 +21,7 @@ internal static class GapTable
         var median = trials[trials.Count / 2];
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"| {kind.ToString().ToLowerInvariant()} | {system} | {trials.Count} | {trials[0].GapMs:F0} | {median.GapMs:F0} | {p99:F0} | {trials[^1].GapMs:F0} | {median.Phases} |"));
+            $"| {kind.ToString().ToLowerInvariant()} | {system} | {trials.Count} | {trials[0].GapMs:F0} | {median.GapMs:F0} | {p99:F0} | {trials[^1].GapMs:F0} "
+                + $"| {median.Phases} |"));
     }
 }

@@ -6,7 +6,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Benchmarks.Failover;
 
-/// <summary>Simulates separate hosts with Linux network namespaces on one bridge, so that one host can be partitioned like a real one. All namespaces, including the bridge's, are unnamed and vanish with their last process. Every process in them dies with the process that created the network, however that ends.</summary>
+/// <summary>
+/// Simulates separate hosts with Linux network namespaces on one bridge, so that one host can be partitioned like a real one. All namespaces, including the
+/// bridge's, are unnamed and vanish with their last process. Every process in them dies with the process that created the network, however that ends.
+/// </summary>
 internal sealed partial class HostNetwork : IDisposable
 {
     private const int NewNetwork = 0x40000000; // CLONE_NEWNET
@@ -67,7 +70,8 @@ internal sealed partial class HostNetwork : IDisposable
     public IPAddress AddHost()
     {
         var address = Address(_hosts.Count + 2);
-        var keeper = Process.Start(new ProcessStartInfo("unshare", ["--net", "sh", "-c", "echo; exec cat"]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        var keeper = Process.Start(
+            new ProcessStartInfo("unshare", ["--net", "sh", "-c", "echo; exec cat"]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
         _hosts[address] = keeper;
         keeper.StandardOutput.ReadLine(); // the namespace is there now
         var link = Link(address);

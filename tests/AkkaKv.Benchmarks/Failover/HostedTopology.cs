@@ -11,7 +11,9 @@ internal static class HostedTopology
 
     /// <summary>How to start its processes.</summary>
     /// <param name="network">Provides the data nodes' hosts; the other processes run on its central host.</param>
-    /// <param name="options">The program, and the port of the router on loopback; those of the sentinels begin eleven above it, as in the local topology.</param>
+    /// <param name="options">
+    /// The program, and the port of the router on loopback; those of the sentinels begin eleven above it, as in the local topology.
+    /// </param>
     /// <param name="directory">For all files.</param>
     public static IEnumerable<ProcessStartInfo> Plan(HostNetwork network, FailoverOptions options, string directory)
     {
@@ -20,7 +22,8 @@ internal static class HostedTopology
         IPAddress[] data = [.. sentinels.Select(_ => network.AddHost())];
         string[] common =
         [
-            $"data-dir={directory}", "cluster.secret=not-much-of-a-secret", $"cluster.seeds={string.Join(',', sentinels.Select(port => $"{center}:{port + RemotingOffset}"))}",
+            $"data-dir={directory}", "cluster.secret=not-much-of-a-secret",
+            $"cluster.seeds={string.Join(',', sentinels.Select(port => $"{center}:{port + RemotingOffset}"))}",
         ];
 
         foreach (var port in sentinels)
@@ -43,6 +46,7 @@ internal static class HostedTopology
 
         ProcessStartInfo Node(IPAddress host, string name, int remotingPort, params string[] settings) => network.StartInfo(
             host, options.AkkaKvProgram,
-            ["node", .. settings.Concat(common).Append($"name={name}").Append($"cluster.host={host}").Append($"cluster.port={remotingPort}").SelectMany(setting => (string[])["--set", $"akkakv.{setting}"])]);
+            ["node", .. settings.Concat(common).Append($"name={name}").Append($"cluster.host={host}").Append($"cluster.port={remotingPort}")
+                .SelectMany(setting => (string[])["--set", $"akkakv.{setting}"])]);
     }
 }

@@ -5,8 +5,8 @@ using System.Net.Sockets;
 namespace AkkaKv.Benchmarks.Failover;
 
 /// <summary>
-/// The same with Redis: one master, two replicas and three sentinels with down-after-milliseconds 1000. There is no router, so the client does what client libraries do:
-/// it asks a sentinel for the master whenever a write fails or is not answered within 100 ms.
+/// The same with Redis: one master, two replicas and three sentinels with down-after-milliseconds 1000. There is no router, so the client does what client
+/// libraries do: it asks a sentinel for the master whenever a write fails or is not answered within 100 ms.
 /// </summary>
 internal sealed class RedisTrials : IDisposable
 {
@@ -149,7 +149,8 @@ internal sealed class RedisTrials : IDisposable
             "--port", $"{address.Port}", "--bind", $"{address.Address}", "--protected-mode", "no", "--dir", _directory, "--dbfilename", $"{address.Port}.rdb",
             "--save", "", "--repl-diskless-sync-delay", "0",
         ];
-        _servers[address] = Start(address.Address, "redis-server", master is null ? arguments : [.. arguments, "--replicaof", $"{master.Address}", $"{master.Port}"]);
+        _servers[address] = Start(
+            address.Address, "redis-server", master is null ? arguments : [.. arguments, "--replicaof", $"{master.Address}", $"{master.Port}"]);
     }
 
     private Process Start(IPAddress host, string program, params string[] arguments)

@@ -22,7 +22,8 @@ internal static class GcPauseProbe
             return 0;
         }
 
-        Console.WriteLine($"{options.Keys:N0} keys are filled, and then {Connections} connections run for {options.Time.TotalSeconds} s. The quorum's nodes write append-only files and take turns at BGSAVE.");
+        Console.WriteLine($"{options.Keys:N0} keys are filled, and then {Connections} connections run for {options.Time.TotalSeconds} s. "
+            + $"The quorum's nodes write append-only files and take turns at BGSAVE.");
         Markdown.Header("", "thousand commands/s", "snapshots", "collections", "all pauses, ms", "longest pause, ms");
         var longest = new List<(string, double)>();
         using (var node = ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="))
@@ -63,7 +64,8 @@ internal static class GcPauseProbe
             }
 
             using var generator = new LoadGenerator(nodes[0].Port, Connections);
-            commands += Commands.Length * generator.Run(new RequestBatch(string.Join(';', Commands), pipeline: step % 2 == 0 ? 1 : 4, options.Keys), Step).Requests;
+            commands += Commands.Length * generator.Run(new RequestBatch(string.Join(';', Commands), pipeline: step % 2 == 0 ? 1 : 4, options.Keys),
+                Step).Requests;
         }
 
         var (rate, longest) = (Markdown.Number(commands / clock.Elapsed.TotalMilliseconds), new List<(string, double)>());
@@ -71,7 +73,8 @@ internal static class GcPauseProbe
         {
             var after = Counters.Of(port);
             Markdown.Row(
-                name, index == 0 ? rate : "", $"{snapshots[index]}", $"{after.Collections - before[index].Collections}", $"{after.TotalMs - before[index].TotalMs:F1}", $"{after.LongestMs:F1}");
+                name, index == 0 ? rate : "", $"{snapshots[index]}", $"{after.Collections - before[index].Collections}",
+                $"{after.TotalMs - before[index].TotalMs:F1}", $"{after.LongestMs:F1}");
             longest.Add((name, after.LongestMs));
         }
 

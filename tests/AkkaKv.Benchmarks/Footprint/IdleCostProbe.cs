@@ -49,7 +49,8 @@ internal static class IdleCostProbe
         {
             using (process)
             {
-                costs[process.Id] = new Cost(100 * (Processes.ProcessorTime(process) - used) / clock.Elapsed, process.WorkingSet64 / Megabyte, ProportionalMb(process.Id));
+                costs[process.Id] = new Cost(
+                    100 * (Processes.ProcessorTime(process) - used) / clock.Elapsed, process.WorkingSet64 / Megabyte, ProportionalMb(process.Id));
             }
         }
 

@@ -6,7 +6,11 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Latency;
 
-/// <summary>Sends GETs of random keys at a fixed rate, whatever the server does. Request n is due at start + n / rate, and its latency counts from then even if it is sent later. So a server stall affects every request that was due during it, as it would for real users. One thread sends and receives without sleeping, so it needs its own processor.</summary>
+/// <summary>
+/// Sends GETs of random keys at a fixed rate, whatever the server does. Request n is due at start + n / rate, and its latency counts from then even if it is
+/// sent later. So a server stall affects every request that was due during it, as it would for real users. One thread sends and receives without sleeping, so
+/// it needs its own processor.
+/// </summary>
 internal sealed class OpenLoopLoad : IDisposable
 {
     private readonly Socket[] _sockets;

@@ -3,7 +3,9 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Benchmarks.Load;
 
-/// <summary>Linux's level-triggered epoll, and socket calls that never block. .NET's sockets would cost the load generator as much as a request costs a server.</summary>
+/// <summary>
+/// Linux's level-triggered epoll, and socket calls that never block. .NET's sockets would cost the load generator as much as a request costs a server.
+/// </summary>
 internal sealed unsafe partial class Epoll : IDisposable
 {
     private const int EventsMax = 256;

@@ -9,13 +9,16 @@ internal sealed class RequestBatch
 {
     private const string Placeholder = "#00000000000";
 
-    private static readonly uint[] FourDigits = [.. Enumerable.Range(0, 10_000).Select(number => BitConverter.ToUInt32(Encoding.ASCII.GetBytes($"{number:D4}")))];
+    private static readonly uint[] FourDigits =
+        [.. Enumerable.Range(0, 10_000).Select(number => BitConverter.ToUInt32(Encoding.ASCII.GetBytes($"{number:D4}")))];
 
     private readonly byte[] _bytes;
     private readonly int[] _offsets;
     private readonly int _keys;
 
-    /// <param name="request">Words with blanks between them. Each # becomes a number of twelve digits. A semicolon separates commands that count as one request.</param>
+    /// <param name="request">
+    /// Words with blanks between them. Each # becomes a number of twelve digits. A semicolon separates commands that count as one request.
+    /// </param>
     /// <param name="pipeline">Requests in the batch.</param>
     /// <param name="keys">Numbers are drawn at random from below this. With 0 they are the request's own number instead, which fills a data set.</param>
     public RequestBatch(string request, int pipeline, int keys)

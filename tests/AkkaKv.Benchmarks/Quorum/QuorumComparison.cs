@@ -7,7 +7,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Quorum;
 
-/// <summary>Measures the cost of quorum writes: a master with two replicas that replies when a majority has the write, the same master with asynchronous replication, and redis-server with <c>WAIT 1</c> after each write.</summary>
+/// <summary>
+/// Measures the cost of quorum writes: a master with two replicas that replies when a majority has the write, the same master with asynchronous replication,
+/// and redis-server with <c>WAIT 1</c> after each write.
+/// </summary>
 internal static class QuorumComparison
 {
     private const int Keys = 100_000;
@@ -17,7 +20,8 @@ internal static class QuorumComparison
 
     private static readonly (string Name, string Request, int Clients, int Pipeline)[] Rows =
     [
-        ("SET, 50 clients, -P 16", RateTest.Set, 50, 16), ("GET, 50 clients, -P 16", RateTest.Get, 50, 16), ("SET, 50 clients, -P 1", RateTest.Set, 50, 1), ("SET, one client, -P 1", RateTest.Set, 1, 1),
+        ("SET, 50 clients, -P 16", RateTest.Set, 50, 16), ("GET, 50 clients, -P 16", RateTest.Get, 50, 16), ("SET, 50 clients, -P 1", RateTest.Set, 50, 1),
+        ("SET, one client, -P 1", RateTest.Set, 1, 1),
     ];
 
     public static int Execute(QuorumOptions options)
@@ -61,7 +65,8 @@ internal static class QuorumComparison
         using var master = ServerProcess.StartRedis("--repl-diskless-sync-delay", "0");
         using var first = ServerProcess.StartRedis("--replicaof", $"127.0.0.1 {master.Port}");
         using var second = ServerProcess.StartRedis("--replicaof", $"127.0.0.1 {master.Port}");
-        return Measure(master.Port, options with { WarmUp = options.WarmUp / 10 }, ";WAIT 1 1000", () => master.ProcessorTime + first.ProcessorTime + second.ProcessorTime);
+        return Measure(master.Port, options with { WarmUp = options.WarmUp / 10 }, ";WAIT 1 1000",
+            () => master.ProcessorTime + first.ProcessorTime + second.ProcessorTime);
     }
 
     private static List<Figures> Measure(int port, QuorumOptions options, string behindSet, Func<TimeSpan> processorTime)

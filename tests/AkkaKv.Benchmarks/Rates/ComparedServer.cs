@@ -16,7 +16,9 @@ internal enum ComparisonRole
     Floor,
 }
 
-/// <summary>One server of a comparison with its data set and its clients. Its process is stopped except during its own turns, so it cannot disturb the others.</summary>
+/// <summary>
+/// One server of a comparison with its data set and its clients. Its process is stopped except during its own turns, so it cannot disturb the others.
+/// </summary>
 internal sealed class ComparedServer : IDisposable
 {
     /// <summary>Above this processor time for a small request, a single round with deep pipelines would take seconds.</summary>

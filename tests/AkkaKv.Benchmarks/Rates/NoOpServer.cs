@@ -7,8 +7,8 @@ using AkkaKv.Benchmarks.Load;
 namespace AkkaKv.Benchmarks.Rates;
 
 /// <summary>
-/// A server that does nothing: one read and one write for a batch, with an OK for each asterisk, which begins a request. Its processor time is what the kernel costs
-/// every server, and its rate is what the load generator can reach.
+/// A server that does nothing: one read and one write for a batch, with an OK for each asterisk, which begins a request. Its processor time is what the kernel
+/// costs every server, and its rate is what the load generator can reach.
 /// </summary>
 internal static class NoOpServer
 {

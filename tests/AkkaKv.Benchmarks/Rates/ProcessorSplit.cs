@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Benchmarks.Rates;
 
 /// <summary>
-/// Gives the last processor to the load generator and the others to the servers. Left alone, the scheduler puts a client and its server on one processor in some rounds and
-/// not in others, which changes the figures more than servers differ.
+/// Gives the last processor to the load generator and the others to the servers. Left alone, the scheduler puts a client and its server on one processor in
+/// some rounds and not in others, which changes the figures more than servers differ.
 /// </summary>
 internal sealed partial class ProcessorSplit
 {

@@ -29,7 +29,9 @@ internal sealed record RateCase(RateTest Test, int Pipeline, Series[] Series)
     /// <summary>Our processor time divided by that of the side's cheapest server.</summary>
     public Estimate? ProcessorOver(ComparisonRole side) => CostOver(side, sample => sample.ProcessorMicroseconds);
 
-    /// <summary>The same for any figure of which less is better. The medians choose the server: the best of each round would count noise in the side's favour.</summary>
+    /// <summary>
+    /// The same for any figure of which less is better. The medians choose the server: the best of each round would count noise in the side's favour.
+    /// </summary>
     public Estimate? CostOver(ComparisonRole side, Func<Sample, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
 
     public IEnumerable<Series> On(ComparisonRole side) => Series.Where(series => series.Server.Side == side);

@@ -63,7 +63,8 @@ internal static class RateComparison
         Goal.RequestTime.Record(At(1, one => one.ProcessorOver(ComparisonRole.Peer)));
         Goal.RateAt16.Record(At(16, one => one.RateOver(ComparisonRole.Peer)));
         Goal.RateAt64.Record(At(64, one => one.RateOver(ComparisonRole.Peer)));
-        Goal.RateOverGarnet.Record(cases.Where(one => one.Pipeline > 1).Select(one => ($"{one.Test.Name} -P {one.Pipeline}", one.RateOver(ComparisonRole.Garnet)?.Median ?? double.NaN)));
+        Goal.RateOverGarnet.Record(cases.Where(one => one.Pipeline > 1)
+            .Select(one => ($"{one.Test.Name} -P {one.Pipeline}", one.RateOver(ComparisonRole.Garnet)?.Median ?? double.NaN)));
 
         IEnumerable<(string, double)> At(int pipeline, Func<RateCase, Estimate?> ratio) =>
             cases.Where(one => one.Pipeline == pipeline).Select(one => (one.Test.Name, ratio(one)?.Median ?? double.NaN));

@@ -7,7 +7,8 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase>
 {
     /// <summary>Thousands of requests a second, and microseconds of processor time for one.</summary>
     public static string Figures(Series series) =>
-        $"{Markdown.Number(series.Median(sample => sample.Rate) / 1000)}{(series.IsStarved ? "†" : "")} / {series.Median(sample => sample.ProcessorMicroseconds):F2}";
+        $"{Markdown.Number(series.Median(sample => sample.Rate) / 1000)}{(series.IsStarved ? "†" : "")} / "
+            + $"{series.Median(sample => sample.ProcessorMicroseconds):F2}";
 
     public void Print()
     {
@@ -29,7 +30,8 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase>
             Markdown.Header([$"-P {depth.Key}", .. contenders.Select(contender => contender.Name), .. columns.Select(column => column.Title)]);
             foreach (var one in depth)
             {
-                var figures = contenders.Select(contender => one.Series.FirstOrDefault(series => series.Server == contender) is { } found ? Figures(found) : "–");
+                var figures = contenders.Select(
+                    contender => one.Series.FirstOrDefault(series => series.Server == contender) is { } found ? Figures(found) : "–");
                 Markdown.Row([one.Test.Name, .. figures, .. columns.Select(column => column.Ratio(one)?.ToString() ?? "–")]);
             }
         }

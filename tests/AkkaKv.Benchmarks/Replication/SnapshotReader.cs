@@ -3,7 +3,9 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Benchmarks.Replication;
 
-/// <summary>Attaches to a master as a replica and discards the snapshot. The master sees a full resynchronisation whose replica does not compete for its processors.</summary>
+/// <summary>
+/// Attaches to a master as a replica and discards the snapshot. The master sees a full resynchronisation whose replica does not compete for its processors.
+/// </summary>
 internal static class SnapshotReader
 {
     private const int EndMarkLength = 40;

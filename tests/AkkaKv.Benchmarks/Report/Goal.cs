@@ -35,7 +35,8 @@ internal sealed record Goal(string What, double Limit, bool IsMinimum = false)
 
     public static readonly Goal[] All =
     [
-        RequestTime, RateAt16, RateAt64, RateOverGarnet, BytesPerKey, EmptyNode, LocalProcessor, LocalMemory, Sentinel, QuorumWrite, QuorumFailover, AsynchronousFailover, Pause,
+        RequestTime, RateAt16, RateAt64, RateOverGarnet, BytesPerKey, EmptyNode, LocalProcessor, LocalMemory, Sentinel, QuorumWrite, QuorumFailover,
+        AsynchronousFailover, Pause,
         JsonRate, LargeJsonRate, JsonMemory, BloomRate, Q8Rate, Q8Costs, FloatRate, FloatCosts, SelectiveQuery, QueryStall,
     ];
 

@@ -6,7 +6,9 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>The text of page.md with the sections measured so far. They are kept under a digest of the program and the setup, so a page never mixes two builds.</summary>
+/// <summary>
+/// The text of page.md with the sections measured so far. They are kept under a digest of the program and the setup, so a page never mixes two builds.
+/// </summary>
 internal sealed class ReportPage
 {
     private readonly ReportOptions _options;
@@ -35,7 +37,8 @@ internal sealed class ReportPage
     /// <summary>What is measured on which machine, as a Markdown list.</summary>
     public string Setup { get; }
 
-    public SectionResult? Kept(Section section) => File.Exists(FileOf(section)) ? JsonSerializer.Deserialize<SectionResult>(File.ReadAllText(FileOf(section))) : null;
+    public SectionResult? Kept(Section section) =>
+        File.Exists(FileOf(section)) ? JsonSerializer.Deserialize<SectionResult>(File.ReadAllText(FileOf(section))) : null;
 
     /// <summary>Keeps a result, unless a failed one would replace a complete one.</summary>
     public void Keep(Section section, SectionResult result)

@@ -38,7 +38,8 @@ internal static class ReportRun
                 missing.Remove(section);
             }
 
-            Console.WriteLine(string.Join('\n', result.Goals.Append($"{section.Name} {(result.IsComplete ? "finished" : "FAILED")} after {(clock.Elapsed - began).TotalSeconds:F0} s.")));
+            Console.WriteLine(string.Join(
+                '\n', result.Goals.Append($"{section.Name} {(result.IsComplete ? "finished" : "FAILED")} after {(clock.Elapsed - began).TotalSeconds:F0} s.")));
         }
 
         Console.WriteLine($"\n{options.Output} is written.");

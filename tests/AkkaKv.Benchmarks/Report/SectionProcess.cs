@@ -6,7 +6,9 @@ namespace AkkaKv.Benchmarks.Report;
 /// <summary>A section's output and the goal rows that it recorded. An incomplete section is shown, and measured again by the next report.</summary>
 internal sealed record SectionResult(string Command, string Output, string[] Goals, bool IsComplete);
 
-/// <summary>Runs a section in its own process group and temporary directory, so that a crash or a hang leaves nothing behind that would disturb the next.</summary>
+/// <summary>
+/// Runs a section in its own process group and temporary directory, so that a crash or a hang leaves nothing behind that would disturb the next.
+/// </summary>
 internal static class SectionProcess
 {
     private static readonly string[] RedisPrograms = ["redis-server", "redis-sentinel", "redis-cli", "redis-benchmark"];
@@ -17,7 +19,8 @@ internal static class SectionProcess
         var (command, goals) = (section.Command(options.IsSmoke), Path.Combine(scratch, "goals"));
         File.WriteAllText(goals, "");
         LinkRedis(scratch);
-        var start = new ProcessStartInfo("setsid", [Processes.Self, .. command.Split(' ').Select(word => word == Section.Program ? options.AkkaKvProgram : word)])
+        var start = new ProcessStartInfo(
+            "setsid", [Processes.Self, .. command.Split(' ').Select(word => word == Section.Program ? options.AkkaKvProgram : word)])
         {
             RedirectStandardOutput = true,
             Environment = { [Goal.FileVariable] = goals, ["TMPDIR"] = scratch, ["PATH"] = $"{scratch}:{Environment.GetEnvironmentVariable("PATH")}" },

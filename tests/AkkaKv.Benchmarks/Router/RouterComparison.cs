@@ -31,7 +31,8 @@ internal static class RouterComparison
             $"redis-benchmark with 50 clients, one master. Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; "
             + $"in brackets {Estimate.Bounds(options.Rounds)}. Times are processor time for a request.");
         Console.WriteLine();
-        Console.WriteLine("| | master, direct, µs | master, routed, µs | router, µs | router / master, direct | direct, thousand/s | routed, thousand/s | routed / direct |");
+        Console.WriteLine(
+            "| | master, direct, µs | master, routed, µs | router, µs | router / master, direct | direct, thousand/s | routed, thousand/s | routed / direct |");
         Console.WriteLine("|---|---|---|---|---|---|---|---|");
         foreach (var (name, pipeline) in Rows)
         {
@@ -69,7 +70,8 @@ internal static class RouterComparison
     {
         var (masterBefore, routerBefore) = (topology.Average("master", Microseconds), topology.Average("router", Microseconds));
         var rate = RedisBenchmark.Rate(port, test, pipeline, requests);
-        return new Cost(rate, (topology.Average("master", Microseconds) - masterBefore) / requests, (topology.Average("router", Microseconds) - routerBefore) / requests);
+        return new Cost(
+            rate, (topology.Average("master", Microseconds) - masterBefore) / requests, (topology.Average("router", Microseconds) - routerBefore) / requests);
     }
 
     private static double Microseconds(Process process) => process.TotalProcessorTime.TotalMicroseconds;

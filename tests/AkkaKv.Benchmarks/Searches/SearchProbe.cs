@@ -36,7 +36,8 @@ internal static class SearchProbe
         return 0;
     }
 
-    private static SampleIndex Start(SearchOptions options, int count) => new(ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="), count);
+    private static SampleIndex Start(SearchOptions options, int count) =>
+        new(ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="), count);
 
     private static void MeasureStalls(SampleIndex index)
     {
@@ -73,7 +74,8 @@ internal static class SearchProbe
     private static void MeasureQueries(SampleIndex small, SampleIndex large, int rounds)
     {
         Markdown.Header("query", $"{small.Count:N0} documents, µs", $"{large.Count:N0} documents, µs", "ratio");
-        Goal.SelectiveQuery.Record([.. SelectiveQueries.Select(one => (one.Name, Compare(one.Name, small, large, index => index.MeasureQuery(one.Query), rounds)))]);
+        Goal.SelectiveQuery.Record(
+            [.. SelectiveQueries.Select(one => (one.Name, Compare(one.Name, small, large, index => index.MeasureQuery(one.Query), rounds)))]);
     }
 
     /// <summary>Prints a row, and returns the median ratio of the second time to the first.</summary>
@@ -83,7 +85,8 @@ internal static class SearchProbe
         second.Server.WarmUp(() => measure(second));
         var times = Enumerable.Range(0, rounds).Select(_ => (First: measure(first), Second: measure(second))).ToList();
         var ratio = Estimate.Of(times.Select(round => round.Second / round.First));
-        Markdown.Row(name, Markdown.Number(Estimate.Of(times.Select(round => round.First)).Median), Markdown.Number(Estimate.Of(times.Select(round => round.Second)).Median), $"{ratio}");
+        Markdown.Row(name, Markdown.Number(Estimate.Of(times.Select(round => round.First)).Median),
+            Markdown.Number(Estimate.Of(times.Select(round => round.Second)).Median), $"{ratio}");
         return ratio.Median;
     }
 }

@@ -35,7 +35,9 @@ internal static class IdleConnections
             socket.Send("PING\r\n"u8);
             for (var received = 0; received < reply.Length;)
             {
-                received += socket.Receive(reply.AsSpan(received)) is > 0 and var bytes ? bytes : throw new IOException("The server refuses connections; is its maxclients too low?");
+                received += socket.Receive(reply.AsSpan(received)) is > 0 and var bytes
+                    ? bytes
+                    : throw new IOException("The server refuses connections; is its maxclients too low?");
             }
 
             sockets.Add(socket);

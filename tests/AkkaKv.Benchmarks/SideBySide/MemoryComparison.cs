@@ -4,8 +4,8 @@ using AkkaKv.Benchmarks.Report;
 namespace AkkaKv.Benchmarks.SideBySide;
 
 /// <summary>
-/// Resident memory by which a server grows for many keys, many small hashes, one large sorted set, and idle connections: an AkkaKv node, Redis and Valkey, each in a
-/// fresh process. used_memory is what the server says itself.
+/// Resident memory by which a server grows for many keys, many small hashes, one large sorted set, and idle connections: an AkkaKv node, Redis and Valkey, each
+/// in a fresh process. used_memory is what the server says itself.
 /// </summary>
 internal static class MemoryComparison
 {

@@ -48,7 +48,8 @@ internal static class RedisBenchmark
         Process.Start(new ProcessStartInfo(
             "redis-benchmark",
             [
-                "-h", "127.0.0.1", "-p", $"{port}", "-c", $"{BenchmarkTest.Clients}", "-d", $"{Dataset.ValueLength}", "-r", $"{BenchmarkTest.KeySpace}", "-P", $"{pipeline}",
+                "-h", "127.0.0.1", "-p", $"{port}", "-c", $"{BenchmarkTest.Clients}", "-d", $"{Dataset.ValueLength}", "-r", $"{BenchmarkTest.KeySpace}", "-P",
+                $"{pipeline}",
                 "-n", $"{requests}", "--csv", .. test.Arguments,
             ])
         { RedirectStandardOutput = true, RedirectStandardError = true })!;

@@ -29,7 +29,10 @@ internal sealed class RespConnection : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    /// <summary>Sends a command given as space-separated words, and returns its reply, which must be a line or a bulk string. It is not sent inline, because Garnet does not answer inline commands.</summary>
+    /// <summary>
+    /// Sends a command given as space-separated words, and returns its reply, which must be a line or a bulk string. It is not sent inline, because Garnet does
+    /// not answer inline commands.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The server answers an error.</exception>
     public string Call(string command) => Call(command.Split(' '));
 
@@ -51,7 +54,8 @@ internal sealed class RespConnection : IDisposable
         }
         catch (InvalidOperationException refusal)
         {
-            return !refusal.Message.Contains("unknown command", StringComparison.OrdinalIgnoreCase) && !refusal.Message.Contains("disabled", StringComparison.Ordinal);
+            return !refusal.Message.Contains("unknown command", StringComparison.OrdinalIgnoreCase)
+                && !refusal.Message.Contains("disabled", StringComparison.Ordinal);
         }
     }
 
@@ -62,7 +66,9 @@ internal sealed class RespConnection : IDisposable
     public string? InfoText(string section, string field) =>
         Call($"INFO {section}").Split("\r\n").FirstOrDefault(line => line.StartsWith(field + ":", StringComparison.Ordinal))?[(field.Length + 1)..];
 
-    /// <summary>Sets keys with numbers below <paramref name="count"/>, named as redis-benchmark names them, to values of <see cref="Dataset.ValueLength"/> bytes.</summary>
+    /// <summary>
+    /// Sets keys with numbers below <paramref name="count"/>, named as redis-benchmark names them, to values of <see cref="Dataset.ValueLength"/> bytes.
+    /// </summary>
     public void FillNumbered(int count)
     {
         var value = new byte[Dataset.ValueLength];

@@ -23,7 +23,8 @@ internal sealed class ServerProcess : IDisposable
         if (Peers.Find(program) is null)
         {
             Directory.Delete(directory);
-            throw new InvalidOperationException($"{program} is not there{(name == OurName ? "; build src/AkkaKv.Server, or name the program with --akkakv PATH" : "")}.");
+            throw new InvalidOperationException(
+                $"{program} is not there{(name == OurName ? "; build src/AkkaKv.Server, or name the program with --akkakv PATH" : "")}.");
         }
 
         (Name, Port, _program, _directory, _arguments) = (name, port, program, directory, arguments);
@@ -95,7 +96,8 @@ internal sealed class ServerProcess : IDisposable
         var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);
         return new ServerProcess(
             OurName, port, program, directory,
-            ["node", "--set", $"akkakv.gateway.port={port}", "--set", $"akkakv.data-dir={directory}", .. settings.SelectMany(setting => (string[])["--set", setting])]);
+            ["node", "--set", $"akkakv.gateway.port={port}", "--set", $"akkakv.data-dir={directory}",
+                .. settings.SelectMany(setting => (string[])["--set", setting])]);
     }
 
     /// <summary>Kills the process and restarts it in the same directory. <see cref="StartTime"/> then includes loading its files.</summary>

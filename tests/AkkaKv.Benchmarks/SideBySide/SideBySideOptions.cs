@@ -81,7 +81,8 @@ internal sealed record SideBySideOptions
             Keys = arguments.Number("--keys", quick ? 20_000 : 1_000_000),
             SharesProcessors = arguments.Flag("--shared") || Environment.ProcessorCount == 1,
             ShowsDetails = arguments.Flag("--details"),
-            Tests = [.. arguments.List("--tests", []).SelectMany(name => name == "large" ? RateTest.Large : [RateTest.Find(name) ?? throw arguments.Wrong($"'{name}' is no test.")])],
+            Tests = [.. arguments.List("--tests", [])
+                .SelectMany(name => name == "large" ? RateTest.Large : [RateTest.Find(name) ?? throw arguments.Wrong($"'{name}' is no test.")])],
             Pipelines = arguments.Numbers("--pipelines", [1, 16, 64], max: 10_000),
             AgainstItself = arguments.Flag("--against-itself"),
             Garnet = arguments.Text("--garnet", SideBySide.Peers.Garnet),

@@ -24,7 +24,8 @@ internal static class StartComparison
             Add(table, theirs, redis);
         }
 
-        Console.WriteLine($"Medians of {options.Rounds} starts. Fastest and slowest: akkakv {ours.Min():F0} and {ours.Max():F0} ms{(hasRedis ? $", redis-server {theirs.Min():F0} and {theirs.Max():F0} ms" : "")}.");
+        Console.WriteLine($"Medians of {options.Rounds} starts. Fastest and slowest: "
+            + $"akkakv {ours.Min():F0} and {ours.Max():F0} ms{(hasRedis ? $", redis-server {theirs.Min():F0} and {theirs.Max():F0} ms" : "")}.");
         Console.WriteLine();
         table.Print();
         return 0;

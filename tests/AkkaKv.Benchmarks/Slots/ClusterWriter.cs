@@ -100,7 +100,8 @@ internal sealed class ClusterWriter(int firstPort) : IDisposable
                 ConnectionTo(port).Call("SET", $"{{{Tags[slot]}}}:probe", "1");
                 return;
             }
-            catch (InvalidOperationException answer) when (answer.Message.Contains("MOVED ", StringComparison.Ordinal) || answer.Message.Contains("ASK ", StringComparison.Ordinal))
+            catch (InvalidOperationException answer)
+                when (answer.Message.Contains("MOVED ", StringComparison.Ordinal) || answer.Message.Contains("ASK ", StringComparison.Ordinal))
             {
                 port = int.Parse(answer.Message.AsSpan(answer.Message.LastIndexOf(':') + 1), CultureInfo.InvariantCulture);
                 asks = answer.Message.Contains("-ASK ", StringComparison.Ordinal);

@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>Many real shards under three sentinels: what each process costs at rest, and what the death of one master means for its own clients and for those of another shard.</summary>
+/// <summary>
+/// Many real shards under three sentinels: what each process costs at rest, and what the death of one master means for its own clients and for those of another
+/// shard.
+/// </summary>
 internal static class FleetProbe
 {
     private const int Keys = 20_000;
@@ -17,7 +20,8 @@ internal static class FleetProbe
     {
         var starting = Stopwatch.StartNew();
         using var topology = options.Start(options.Shards, options.BasePort);
-        Console.WriteLine($"{options.Shards} shards of {options.Nodes} nodes on {Environment.ProcessorCount} processors were ready after {starting.Elapsed.TotalSeconds:F0} s.");
+        Console.WriteLine($"{options.Shards} shards of {options.Nodes} nodes on {Environment.ProcessorCount} processors were ready after "
+            + $"{starting.Elapsed.TotalSeconds:F0} s.");
         using (var router = new RespConnection(topology.RouterPort))
         {
             router.FillNumbered(Keys);
@@ -84,7 +88,8 @@ internal static class FleetProbe
             other.TakeLongestGap();
             topology.KillMaster(shard);
             Thread.Sleep(options.RoundTime / 2);
-            Console.WriteLine($"| the master of shard{shard + 1} | {own.TakeLongestGap().TotalMilliseconds:F0} | {other.TakeLongestGap().TotalMilliseconds:F0} | {other.Refused} |");
+            Console.WriteLine($"| the master of shard{shard + 1} | {own.TakeLongestGap().TotalMilliseconds:F0} | {other.TakeLongestGap().TotalMilliseconds:F0} "
+                + $"| {other.Refused} |");
         }
 
         // The slot in the middle of the shard's range.

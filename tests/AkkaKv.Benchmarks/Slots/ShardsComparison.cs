@@ -2,7 +2,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>Measures the cost of sharding: memory per key, and rates at the masters and through the router, for several shards and for a single master without slots. Redis is measured with the same client on the same processors for comparison.</summary>
+/// <summary>
+/// Measures the cost of sharding: memory per key, and rates at the masters and through the router, for several shards and for a single master without slots.
+/// Redis is measured with the same client on the same processors for comparison.
+/// </summary>
 internal static class ShardsComparison
 {
     /// <summary>The default key count, for which each row's request count is chosen.</summary>
@@ -12,10 +15,12 @@ internal static class ShardsComparison
 
     private static readonly (string Test, int Pipeline, int Requests, ClientPath Way)[] Rows =
     [
-        ("SET", 16, 400_000, ClientPath.Router), ("GET", 16, 400_000, ClientPath.Router), ("SET", 1, 40_000, ClientPath.Router), ("GET", 1, 40_000, ClientPath.Router),
+        ("SET", 16, 400_000, ClientPath.Router), ("GET", 16, 400_000, ClientPath.Router), ("SET", 1, 40_000, ClientPath.Router),
+        ("GET", 1, 40_000, ClientPath.Router),
 
         // With threads redis-benchmark looks four times a second whether it is done, so shorter runs leave these rows out.
-        ("SET", 16, 1_200_000, ClientPath.MastersByThreads), ("GET", 16, 1_200_000, ClientPath.MastersByThreads), ("SET", 16, 1_200_000, ClientPath.Masters), ("GET", 16, 1_200_000, ClientPath.Masters),
+        ("SET", 16, 1_200_000, ClientPath.MastersByThreads), ("GET", 16, 1_200_000, ClientPath.MastersByThreads), ("SET", 16, 1_200_000, ClientPath.Masters),
+        ("GET", 16, 1_200_000, ClientPath.Masters),
     ];
 
     private enum ClientPath
@@ -38,10 +43,12 @@ internal static class ShardsComparison
 
         using var one = options.Start(1, options.BasePort);
         using var several = options.Start(options.Shards, options.BasePort + LocalProcesses.ShardOffset);
-        var hasRedis = options.Keys >= KeysPerShard && options.Shards >= RedisMastersMin && RedisBenchmark.IsInstalled("redis-server") && RedisBenchmark.IsInstalled("redis-cli");
+        var hasRedis = options.Keys >= KeysPerShard && options.Shards >= RedisMastersMin && RedisBenchmark.IsInstalled("redis-server")
+            && RedisBenchmark.IsInstalled("redis-cli");
         using var redis = hasRedis ? ServerProcess.StartRedis() : null;
         using var redisCluster = hasRedis ? new RedisCluster(options.Shards, options.BasePort + ((options.Shards + 1) * LocalProcesses.ShardOffset)) : null;
-        Console.WriteLine($"Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; in brackets {Estimate.Bounds(options.Rounds)}.");
+        Console.WriteLine(
+            $"Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; in brackets {Estimate.Bounds(options.Rounds)}.");
         var columns = hasRedis ? .. : ..^1;
         Markdown.Header(new[] { "", "one master", $"{options.Shards} shards", "shards / one", "Redis Cluster / redis-server" }[columns]);
         var (bytesOfOne, bytesOfSeveral) = (BytesPerKey(one, options.Keys), BytesPerKey(several, options.Keys * options.Shards));
@@ -52,7 +59,8 @@ internal static class ShardsComparison
             var (toOne, toSeveral, words) = way switch
             {
                 ClientPath.Router => (test, test, "through the router"),
-                ClientPath.Masters => (With(test, "--threads", "1"), With(test, "--cluster", "--threads", "1", "-r", $"{BenchmarkTest.KeySpace / options.Shards}"), "at the masters, one client's thread for all"),
+                ClientPath.Masters => (With(test, "--threads", "1"), With(test, "--cluster", "--threads", "1", "-r",
+                    $"{BenchmarkTest.KeySpace / options.Shards}"), "at the masters, one client's thread for all"),
                 _ => (test, With(test, "--cluster"), "at the masters"),
             };
             var ours = PairedRates.Measure(
@@ -61,12 +69,14 @@ internal static class ShardsComparison
                 () => one.FrozenDuring(() => Rate(PortOf(several), toSeveral)));
             var theirs = way != ClientPath.Masters || redis is null || redisCluster is null
                 ? null
-                : one.FrozenDuring(() => several.FrozenDuring(() => PairedRates.Measure(options.Rounds, () => Rate(redis.Port, toOne), () => Rate(redisCluster.Port(0), toSeveral))));
+                : one.FrozenDuring(() => several.FrozenDuring(
+                    () => PairedRates.Measure(options.Rounds, () => Rate(redis.Port, toOne), () => Rate(redisCluster.Port(0), toSeveral))));
             Row($"{name} -P {pipeline} {words}, thousand/s", $"{ours.First / 1000:F1}", $"{ours.Second / 1000:F1}", ours.Ratio, theirs?.Ratio ?? "");
 
             int PortOf(LocalProcesses topology) => way == ClientPath.Router ? topology.RouterPort : topology.MasterPort(0);
 
-            double Rate(int port, BenchmarkTest of) => RedisBenchmark.Rate(port, of, pipeline, (int)Math.Max(1000, (long)requests * options.Keys / KeysPerShard));
+            double Rate(int port, BenchmarkTest of) =>
+                RedisBenchmark.Rate(port, of, pipeline, (int)Math.Max(1000, (long)requests * options.Keys / KeysPerShard));
         }
 
         return 0;

@@ -3,7 +3,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>A quarter of the slots goes to another master while a client writes to them: three masters of ours, and three of Redis Cluster with <c>redis-cli --cluster reshard</c>.</summary>
+/// <summary>
+/// A quarter of the slots goes to another master while a client writes to them: three masters of ours, and three of Redis Cluster with <c>redis-cli --cluster
+/// reshard</c>.
+/// </summary>
 internal static class SlotMoveComparison
 {
     public const int MovingSlots = 4096;
@@ -21,7 +24,8 @@ internal static class SlotMoveComparison
             }
         }
 
-        Console.WriteLine($"{MovingSlots} slots with {options.Keys:N0} {(options.IsOneHash ? "fields of one hash" : "keys")} of 32 bytes move while one client writes to them; medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors.");
+        Console.WriteLine($"{MovingSlots} slots with {options.Keys:N0} {(options.IsOneHash ? "fields of one hash" : "keys")} of 32 bytes move while one client "
+            + $"writes to them; medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors.");
         Console.WriteLine();
         Console.WriteLine("| | time | the client's longest wait | 999 of 1000 are below | longest wait before the move |");
         Console.WriteLine("|---|---|---|---|---|");
@@ -29,7 +33,8 @@ internal static class SlotMoveComparison
         {
             if (figures.Count > 0)
             {
-                Console.WriteLine($"| {name} | {Median(figures, one => one.Seconds):F1} s | {Median(figures, one => one.Longest):F0} ms | {Median(figures, one => one.P999):F1} ms | {Median(figures, one => one.LongestBefore):F0} ms |");
+                Console.WriteLine($"| {name} | {Median(figures, one => one.Seconds):F1} s | {Median(figures, one => one.Longest):F0} ms | "
+                    + $"{Median(figures, one => one.P999):F1} ms | {Median(figures, one => one.LongestBefore):F0} ms |");
             }
         }
 
@@ -95,7 +100,8 @@ internal static class SlotMoveComparison
     }
 
     private static bool IsOwner(RespConnection connection, int port) =>
-        connection.Call("CLUSTER NODES").Split('\n').Any(line => line.Contains($":{port}@", StringComparison.Ordinal) && line.Contains(" 0-", StringComparison.Ordinal));
+        connection.Call("CLUSTER NODES").Split('\n')
+            .Any(line => line.Contains($":{port}@", StringComparison.Ordinal) && line.Contains(" 0-", StringComparison.Ordinal));
 
     private static double Median(List<Figures> figures, Func<Figures, double> select) => figures.Select(select).Order().ElementAt(figures.Count / 2);
 

@@ -1,7 +1,8 @@
 namespace AkkaKv.Benchmarks.Vectors;
 
 /// <summary>
-/// Seeded vectors that resemble embeddings: they lie in clusters, and within a cluster they vary mostly along a few directions of its own, with a little noise in all others.
+/// Seeded vectors that resemble embeddings: they lie in clusters, and within a cluster they vary mostly along a few directions of its own, with a little noise
+/// in all others.
 /// </summary>
 internal sealed class ClusteredVectors
 {

@@ -5,8 +5,8 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks.Vectors;
 
 /// <summary>
-/// The same vectors in a vector set of AkkaKv and of Redis, and without quantization also in an index of AkkaKv. Each is asked at the smallest EF at which it finds 95% of
-/// what an exact scan of its own stored vectors finds.
+/// The same vectors in a vector set of AkkaKv and of Redis, and without quantization also in an index of AkkaKv. Each is asked at the smallest EF at which it
+/// finds 95% of what an exact scan of its own stored vectors finds.
 /// </summary>
 internal static class VectorComparison
 {
@@ -18,7 +18,8 @@ internal static class VectorComparison
         var processors = new ProcessorSplit();
         var isFloat = options.Quantization.Equals("NOQUANT", StringComparison.OrdinalIgnoreCase);
         List<(string, double)> rateRatios = [], costRatios = [];
-        Markdown.Header($"{options.Count:N0} vectors, {options.Quantization}", "server", "build, seconds", "resident bytes each (`used_memory`)", "EF", "recall@10", "queries a second");
+        Markdown.Header($"{options.Count:N0} vectors, {options.Quantization}", "server", "build, seconds", "resident bytes each (`used_memory`)", "EF",
+            "recall@10", "queries a second");
         foreach (var dimensions in options.Dimensions)
         {
             var source = new ClusteredVectors(dimensions, Math.Max(1, options.Count / ClusterSize));
@@ -43,7 +44,8 @@ internal static class VectorComparison
                 contestant.WarmUp();
             }
 
-            var rates = Enumerable.Range(0, options.Rounds).Select(_ => all.ToDictionary(contestant => contestant, contestant => contestant.MeasureRate())).ToList();
+            var rates = Enumerable.Range(0, options.Rounds)
+                .Select(_ => all.ToDictionary(contestant => contestant, contestant => contestant.MeasureRate())).ToList();
             foreach (var contestant in all)
             {
                 Markdown.Row([$"{dimensions} dimensions", .. contestant.Cells, Markdown.Number(Estimate.Of(rates.Select(round => round[contestant])).Median)]);
@@ -53,7 +55,8 @@ internal static class VectorComparison
             {
                 var (build, resident) = (contestant.BuildSeconds / redis.BuildSeconds, contestant.Resident / redis.Resident);
                 var rate = Estimate.Of(rates.Select(round => round[contestant] / round[redis]));
-                Markdown.Row($"{dimensions} dimensions", $"{contestant.Command} / Redis", $"{build:F2}", $"{resident:F2} ({contestant.Used / redis.Used:F2})", "", "", $"{rate}");
+                Markdown.Row($"{dimensions} dimensions", $"{contestant.Command} / Redis", $"{build:F2}", $"{resident:F2} ({contestant.Used / redis.Used:F2})",
+                    "", "", $"{rate}");
                 rateRatios.Add(($"{contestant.Command}, {dimensions}", rate.Median));
                 costRatios.Add(($"time for {contestant.Command}, {dimensions}", build));
                 if (contestant == set)

@@ -82,7 +82,8 @@ internal abstract class VectorServer(ServerProcess server, float[][] queries) : 
     /// <summary>Writes a query of the collection "item".</summary>
     protected abstract void WriteQuery(RespRequest request, float[] query, int ef);
 
-    protected void Ask(Action<RespRequest, float[]> write, Action<int, string>? read) => Connection.SendMany(queries.Length, (request, index) => write(request, queries[index]), read);
+    protected void Ask(Action<RespRequest, float[]> write, Action<int, string>? read) =>
+        Connection.SendMany(queries.Length, (request, index) => write(request, queries[index]), read);
 }
 
 /// <summary>A vector set. Queries have NOTHREAD, which spares Redis a thread for each.</summary>
@@ -101,7 +102,8 @@ internal sealed class VectorSetServer(ServerProcess server, float[][] queries, s
     protected override TimeSpan Fill(string name, float[][] vectors)
     {
         var clock = Stopwatch.StartNew();
-        Connection.SendMany(vectors.Length, (request, index) => request.Add("VADD"u8).Add(name).Add("FP32"u8).Add(Bytes(vectors[index])).Add($"{name}:{index}").Add(quantization));
+        Connection.SendMany(vectors.Length,
+            (request, index) => request.Add("VADD"u8).Add(name).Add("FP32"u8).Add(Bytes(vectors[index])).Add($"{name}:{index}").Add(quantization));
         return clock.Elapsed;
     }
 

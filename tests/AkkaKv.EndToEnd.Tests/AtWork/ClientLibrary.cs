@@ -7,7 +7,9 @@ namespace AkkaKv.EndToEnd.Tests.AtWork;
 /// <param name="Name">The library.</param>
 /// <param name="Program">What runs the script.</param>
 /// <param name="Script">The script, under node-clients or clients-at-work.</param>
-/// <param name="Probe">Arguments with which the program fails if the library is missing; none for Node.js, whose packages npm has put beside the script.</param>
+/// <param name="Probe">
+/// Arguments with which the program fails if the library is missing; none for Node.js, whose packages npm has put beside the script.
+/// </param>
 public sealed record ClientLibrary(string Name, string Program, string Script, params string[] Probe)
 {
     /// <summary>All of them. Debian's packages are made for Debian's own Python, whatever else comes first in PATH.</summary>
@@ -57,7 +59,9 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
             return missing;
         }
 
-        return TestProcess.RunAsync(Program, Probe).GetAwaiter().GetResult().ExitCode == 0 ? null : $"needs {Name} for {Program}, which this machine does not have";
+        return TestProcess.RunAsync(Program, Probe).GetAwaiter().GetResult().ExitCode == 0
+            ? null
+            : $"needs {Name} for {Program}, which this machine does not have";
     }
 
     /// <summary>Starts it through the router, or by sentinels.</summary>
@@ -75,7 +79,9 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
             await program.Input.WriteLineAsync($"{round} {kind}");
             await program.Input.FlushAsync();
             await program.LineAsync($"{round}: working", patience);
-            return kind == "planned" && !program.Output.Contains($"{round}: missing 0, twice 0", StringComparison.Ordinal) ? "jobs were lost, or done twice" : null;
+            return kind == "planned" && !program.Output.Contains($"{round}: missing 0, twice 0", StringComparison.Ordinal)
+                ? "jobs were lost, or done twice"
+                : null;
         }
         catch (Exception e) when (e is TimeoutException or IOException or Xunit.Sdk.XunitException)
         {

@@ -45,7 +45,8 @@ public sealed class ClusterCounter : IAsyncDisposable
     /// <summary>Starts StackExchange.Redis.</summary>
     public static async Task<ClusterCounter> StartStackExchangeAsync(IEnumerable<int> ports)
     {
-        ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync($"{string.Join(',', ports.Select(port => $"127.0.0.1:{port}"))},abortConnect=false");
+        ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(
+            $"{string.Join(',', ports.Select(port => $"127.0.0.1:{port}"))},abortConnect=false");
         return new ClusterCounter("StackExchange.Redis", async key => $"{await connection.GetDatabase().StringIncrementAsync(key)}", connection.Dispose);
     }
 

@@ -50,5 +50,6 @@ public sealed class LibrariesAtWorkTests(LibraryFailoverFixture work) : IClassFi
 
     [LibraryTheory]
     [InlineData("router")]
-    public void No_user_gains_permissions_in_a_failover(string way) => Assert.True(work.GrownRights.Count == 0, $"through the {way}: {string.Join(", ", work.GrownRights)}");
+    public void No_user_gains_permissions_in_a_failover(string way) =>
+        Assert.True(work.GrownRights.Count == 0, $"through the {way}: {string.Join(", ", work.GrownRights)}");
 }

@@ -4,7 +4,9 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>Client libraries run concurrently against three shards with a quorum while slots move, a master hands over, and masters are killed during moves.</summary>
+/// <summary>
+/// Client libraries run concurrently against three shards with a quorum while slots move, a master hands over, and masters are killed during moves.
+/// </summary>
 public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
@@ -55,7 +57,9 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
             bool isPlanned = change is Change.Move or Change.Handover;
             Task<string?> wrong = stackExchange.GoesOnAsync(Patience);
             string failures = string.Concat(await Task.WhenAll(programs.Select(async program =>
-                await ClientLibrary.GoOnAsync(program.Value, round, isPlanned ? "planned" : "crash", Patience) is { } failure ? $"{program.Key}: {failure}\n{program.Value.Output}" : "")));
+                await ClientLibrary.GoOnAsync(program.Value, round, isPlanned ? "planned" : "crash", Patience) is { } failure
+                    ? $"{program.Key}: {failure}\n{program.Value.Output}"
+                    : "")));
             Assert.True(failures.Length == 0, $"After change {round}, {change}: {failures}");
             Assert.True(await wrong is null || !isPlanned, await wrong);
             round++;
@@ -127,12 +131,14 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
         int port = await MasterAsync(killed);
         int process = await LocalCluster.ProcessIdAsync(port);
         RespValue target = await RespConnection.OnceAsync(await MasterAsync(to), "CLUSTER", "MYID");
-        Assert.Equal("OK", (await RespConnection.OnceAsync(await MasterAsync(from), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{firstSlot}", $"{firstSlot + 2000}", "NODE", target.Text)).Text);
+        Assert.Equal("OK", (await RespConnection.OnceAsync(await MasterAsync(from), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{firstSlot}",
+            $"{firstSlot + 2000}", "NODE", target.Text)).Text);
         TestProcess.Signal(process, "KILL");
         await Eventually.TrueAsync("another master", async () => await MasterAsync(killed) != port, Patience);
         _processes.Add(_cluster.StartAgain(port));
         await Eventually.TrueAsync("the end of the move", async () =>
-            (await RespConnection.OnceAsync(_cluster.SentinelPorts[0], "SENTINEL", "PLAN")).Items.All(line => !line.Text.Contains("on their way", StringComparison.Ordinal)), Patience);
+            (await RespConnection.OnceAsync(_cluster.SentinelPorts[0], "SENTINEL", "PLAN")).Items.All(line =>
+                !line.Text.Contains("on their way", StringComparison.Ordinal)), Patience);
     }
 
     private async Task<int> MasterAsync(int shard) =>

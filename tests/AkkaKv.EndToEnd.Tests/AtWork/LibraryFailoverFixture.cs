@@ -2,7 +2,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>A cluster whose master in turn hands over, is killed, is stopped and is frozen, while all installed client libraries run jobs against it. LIBRARIES_AT_WORK sets the number of rounds. A separate test checks each library's result.</summary>
+/// <summary>
+/// A cluster whose master in turn hands over, is killed, is stopped and is frozen, while all installed client libraries run jobs against it. LIBRARIES_AT_WORK
+/// sets the number of rounds. A separate test checks each library's result.
+/// </summary>
 public sealed class LibraryFailoverFixture : IAsyncLifetime
 {
     private static int Rounds => int.TryParse(Environment.GetEnvironmentVariable("LIBRARIES_AT_WORK"), out int rounds) ? rounds : 0;
@@ -16,7 +19,8 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
 
     private static readonly (string Name, bool IsPlanned)[] Changes =
     [
-        .. Enumerable.Repeat<(string, bool)[]>([("asked to hand over", true), ("killed", false), ("stopped", true), ("frozen", false), ("told itself to hand over", true)], Rounds).SelectMany(all => all),
+        .. Enumerable.Repeat<(string, bool)[]>([("asked to hand over", true), ("killed", false), ("stopped", true), ("frozen", false),
+            ("told itself to hand over", true)], Rounds).SelectMany(all => all),
     ];
 
     private readonly Dictionary<(string Library, string Way), TestProcess> _programs = [];
@@ -74,7 +78,10 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
         }
 
         string output = _programs.GetValueOrDefault((library, way))?.Output ?? "";
-        Assert.Fail($"{failure}\n{string.Join('\n', output.Split('\n').Where(line => line.Contains("rror", StringComparison.Ordinal) || line.Contains("missing", StringComparison.Ordinal)).TakeLast(20))}\n{output[Math.Max(0, output.Length - 1500)..]}");
+        Assert.Fail(
+            $"{failure}\n"
+                + $"{string.Join('\n', output.Split('\n').Where(line => line.Contains("rror", StringComparison.Ordinal)
+                    || line.Contains("missing", StringComparison.Ordinal)).TakeLast(20))}\n{output[Math.Max(0, output.Length - 1500)..]}");
     }
 
     /// <inheritdoc/>
@@ -93,7 +100,8 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
         _cluster?.Dispose();
     }
 
-    private Task AskAllAsync(int round, string kind) => Task.WhenAll([.. _stackExchange.Keys.Select(way => AskStackExchangeAsync(way, round, kind)), AskProgramsAsync(round, kind)]);
+    private Task AskAllAsync(int round, string kind) =>
+        Task.WhenAll([.. _stackExchange.Keys.Select(way => AskStackExchangeAsync(way, round, kind)), AskProgramsAsync(round, kind)]);
 
     private async Task AskStackExchangeAsync(string way, int round, string kind)
     {
@@ -116,7 +124,8 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
         }
     }
 
-    private Task AskProgramsAsync(int round, string kind) => Task.WhenAll(_programs.Where(program => !_failures.ContainsKey(program.Key)).ToList().Select(async program =>
+    private Task AskProgramsAsync(int round, string kind) =>
+        Task.WhenAll(_programs.Where(program => !_failures.ContainsKey(program.Key)).ToList().Select(async program =>
     {
         string after = round == 0 ? "at first" : $"after its master was {Changes[round - 1].Name}";
         if (await ClientLibrary.GoOnAsync(program.Value, round, kind, Patience) is { } failure)
@@ -136,7 +145,8 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     private async Task ChangeMasterAsync(string change)
     {
         int old = 0;
-        await Eventually.TrueAsync("two replicas", async () => await RespConnection.InfoAsync(old = await _cluster.MasterPortAsync(), "replication", "connected_slaves") == "2");
+        await Eventually.TrueAsync(
+            "two replicas", async () => await RespConnection.InfoAsync(old = await _cluster.MasterPortAsync(), "replication", "connected_slaves") == "2");
         int process = await LocalCluster.ProcessIdAsync(old);
         switch (change)
         {
@@ -162,7 +172,9 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
         }
     }
 
-    /// <summary>The old process locks the directory until it exits, so the start may need a retry. Until then the old process also answers as a replica.</summary>
+    /// <summary>
+    /// The old process locks the directory until it exits, so the start may need a retry. Until then the old process also answers as a replica.
+    /// </summary>
     private async Task StartAgainAsync(int port, int former)
     {
         _restarted.Add(_cluster.StartAgain(port));

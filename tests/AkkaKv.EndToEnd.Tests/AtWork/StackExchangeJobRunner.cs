@@ -40,7 +40,9 @@ public sealed class StackExchangeJobRunner : IAsyncDisposable
         {
             long[] missing = [.. _added.Where(number => number <= since).Except(_done)];
             long[] twice = [.. _done.GroupBy(number => number).Where(group => group.Count() > 1).Select(group => group.Key)];
-            return missing.Length + twice.Length == 0 ? null : $"jobs {string.Join(' ', missing)} were lost, {string.Join(' ', twice)} done twice; {string.Join("; ", _errors)}";
+            return missing.Length + twice.Length == 0
+                ? null
+                : $"jobs {string.Join(' ', missing)} were lost, {string.Join(' ', twice)} done twice; {string.Join("; ", _errors)}";
         }
     }
 

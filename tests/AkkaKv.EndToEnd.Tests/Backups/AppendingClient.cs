@@ -3,7 +3,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
-/// <summary>Appends rising numbers to lists all over the slots, one after the other, and notes when each was acknowledged. It never repeats a request.</summary>
+/// <summary>
+/// Appends rising numbers to lists all over the slots, one after the other, and notes when each was acknowledged. It never repeats a request.
+/// </summary>
 internal sealed class AppendingClient : IDisposable
 {
     private const int ListCount = 32;
@@ -24,7 +26,8 @@ internal sealed class AppendingClient : IDisposable
     public Task ProgressAsync()
     {
         _successesInARow = 0;
-        return Eventually.TrueAsync($"appends of {_name}", () => Task.FromResult(_successesInARow > 2 * ListCount || _running.IsCompleted), TimeSpan.FromSeconds(60));
+        return Eventually.TrueAsync(
+            $"appends of {_name}", () => Task.FromResult(_successesInARow > 2 * ListCount || _running.IsCompleted), TimeSpan.FromSeconds(60));
     }
 
     public Task StopAsync()
@@ -39,7 +42,8 @@ internal sealed class AppendingClient : IDisposable
         var restored = new HashSet<int>();
         for (var list = 0; list < ListCount; list++)
         {
-            var numbers = (await RespConnection.OnceAsync(routerPort, "LRANGE", ListOf(list), "0", "-1")).Items.Select(item => int.Parse(item.Text, null)).ToList();
+            var numbers =
+                (await RespConnection.OnceAsync(routerPort, "LRANGE", ListOf(list), "0", "-1")).Items.Select(item => int.Parse(item.Text, null)).ToList();
             Assert.NotEmpty(numbers);
             Assert.Equal(numbers.Distinct().Order(), numbers);
             restored.UnionWith(numbers);

@@ -48,7 +48,8 @@ public sealed class BackupCommandTests : IDisposable
             $"{side}-cert-file={authority.Node.CertFile}", $"{side}-key-file={authority.Node.KeyFile}",
         ];
 
-        Assert.DoesNotContain("sesame", await RunAsync(4, ["backup", "create", Archive, .. Side("--from"), "--from-password=shut sesame"]), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "sesame", await RunAsync(4, ["backup", "create", Archive, .. Side("--from"), "--from-password=shut sesame"]), StringComparison.Ordinal);
         await RunAsync(0, ["backup", "create", Archive, .. Side("--from")]);
         Assert.Equal(1, (await client.CallAsync("DEL", "key")).Integer);
         await RunAsync(0, ["restore", Archive, .. Side("--to")]);

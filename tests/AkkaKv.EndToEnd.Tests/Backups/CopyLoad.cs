@@ -9,11 +9,14 @@ internal sealed class CopyLoad : IDisposable
     /// <summary>A # stands for the name of a group of keys, and a % for a number.</summary>
     private static readonly string[] Writes =
     [
-        "INCR #counter", "APPEND #text %", "SET #lasting % EX 3600", "SET #brief % PX 5", "INCRBYFLOAT #float 0.1", "SETBIT #bits % 1", "PFADD #visitors %", "PFCOUNT #visitors",
-        "RPUSH #list % a%", "LMOVE #list #done LEFT RIGHT", "SADD #set % m%", "SPOP #set", "SADD #numbers %", "SUNIONSTORE #union #set #numbers", "ZINCRBY #scores 1.1 %", "GEOADD #places 13.% 52.% p%",
+        "INCR #counter", "APPEND #text %", "SET #lasting % EX 3600", "SET #brief % PX 5", "INCRBYFLOAT #float 0.1", "SETBIT #bits % 1", "PFADD #visitors %",
+        "PFCOUNT #visitors",
+        "RPUSH #list % a%", "LMOVE #list #done LEFT RIGHT", "SADD #set % m%", "SPOP #set", "SADD #numbers %", "SUNIONSTORE #union #set #numbers",
+        "ZINCRBY #scores 1.1 %", "GEOADD #places 13.% 52.% p%",
         "HINCRBY #hash count 1", "HSET #hash f% % brief 1", "HEXPIRE #hash 3600 FIELDS 1 f%", "HPEXPIRE #hash 5 FIELDS 1 brief",
         "XADD #stream MAXLEN 50 * n %", "XGROUP CREATE #stream readers 0", "XREADGROUP GROUP readers r% COUNT 1 STREAMS #stream >",
-        "MULTI", "MSET #a % #b %", "RENAME #a #c", "EXEC", "COPY #scores #copy REPLACE", "EVAL redis.call('INCR',KEYS[1]);redis.call('DEL',KEYS[2]) 2 #scripted #b",
+        "MULTI", "MSET #a % #b %", "RENAME #a #c", "EXEC", "COPY #scores #copy REPLACE",
+        "EVAL redis.call('INCR',KEYS[1]);redis.call('DEL',KEYS[2]) 2 #scripted #b",
     ];
 
     private readonly PeriodicTimer[] _timers;
@@ -48,7 +51,8 @@ internal sealed class CopyLoad : IDisposable
                     var (group, number) = (crossesSlots ? $"{random.Next(30)}:" : $"{{{random.Next(30)}}}", $"{random.Next(1000)}");
                     foreach (var write in Writes)
                     {
-                        await connection.SendAsync(write.Replace("#", group, StringComparison.Ordinal).Replace("%", number, StringComparison.Ordinal).Split(' '));
+                        await connection.SendAsync(
+                            write.Replace("#", group, StringComparison.Ordinal).Replace("%", number, StringComparison.Ordinal).Split(' '));
                     }
 
                     var isAccepted = !(await connection.ReceiveAsync()).IsError;

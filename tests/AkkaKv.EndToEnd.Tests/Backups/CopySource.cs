@@ -16,7 +16,8 @@ internal sealed class CopySource(Peer peer) : IDisposable
     public async Task<int> StartServerAsync(params string[] arguments)
     {
         var port = FreePorts.One();
-        await StartAsync(port, ["--save", "", "--dbfilename", $"{port}.rdb", "--repl-diskless-sync-delay", "0", "--repl-ping-replica-period", "1", .. arguments]);
+        await StartAsync(
+            port, ["--save", "", "--dbfilename", $"{port}.rdb", "--repl-diskless-sync-delay", "0", "--repl-ping-replica-period", "1", .. arguments]);
         Ports.Add(port);
         return port;
     }
@@ -25,13 +26,15 @@ internal sealed class CopySource(Peer peer) : IDisposable
     {
         for (var node = 0; node < 3 * (1 + replicas); node++)
         {
-            await StartServerAsync("--cluster-enabled", "yes", "--cluster-config-file", $"nodes-{node}.conf", "--cluster-port", $"{FreePorts.One()}", "--cluster-node-timeout", replicas > 0 ? "3000" : "15000");
+            await StartServerAsync("--cluster-enabled", "yes", "--cluster-config-file", $"nodes-{node}.conf", "--cluster-port", $"{FreePorts.One()}",
+                "--cluster-node-timeout", replicas > 0 ? "3000" : "15000");
         }
 
         await RunClusterToolAsync(["create", .. Ports.Select(port => $"127.0.0.1:{port}"), "--cluster-replicas", $"{replicas}"]);
         foreach (var port in Ports)
         {
-            await Eventually.TrueAsync("the cluster", async () => (await RespConnection.OnceAsync(port, "CLUSTER", "INFO")).Text.Contains("cluster_state:ok", StringComparison.Ordinal));
+            await Eventually.TrueAsync("the cluster",
+                async () => (await RespConnection.OnceAsync(port, "CLUSTER", "INFO")).Text.Contains("cluster_state:ok", StringComparison.Ordinal));
         }
     }
 
@@ -42,7 +45,8 @@ internal sealed class CopySource(Peer peer) : IDisposable
         var replica = await StartServerAsync("--replicaof", "127.0.0.1", $"{master}");
         await Eventually.TrueAsync("the replica", async () => await RespConnection.InfoAsync(replica, "replication", "master_link_status") == "up");
         var port = FreePorts.One();
-        await StartAsync(port, [_directory.Write("sentinel.conf", $"sentinel monitor main 127.0.0.1 {master} 1\nsentinel down-after-milliseconds main 3000\n"), "--sentinel"]);
+        await StartAsync(port,
+            [_directory.Write("sentinel.conf", $"sentinel monitor main 127.0.0.1 {master} 1\nsentinel down-after-milliseconds main 3000\n"), "--sentinel"]);
         await _processes[port].LineAsync("+slave");
         return port;
     }

@@ -42,7 +42,8 @@ public sealed class CopyTests : IDisposable
     [Trait(Suites.Name, Suites.Long)]
     public Task A_copy_goes_on_while_valkey_moves_slots_atomically() => CopyClusterAsync(Peer.Valkey, replicas: 0, async (source, _) =>
     {
-        Assert.Equal("OK", (await RespConnection.OnceAsync(source.Ports[0], "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", "3000", "NODE", await IdAsync(source.Ports[1]))).Text);
+        Assert.Equal("OK", (await RespConnection.OnceAsync(source.Ports[0], "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", "3000", "NODE",
+            await IdAsync(source.Ports[1]))).Text);
         await FirstSlotsMovedAsync(source);
     });
 
@@ -86,7 +87,8 @@ public sealed class CopyTests : IDisposable
     private static async Task<string> IdAsync(int port) => (await RespConnection.OnceAsync(port, "CLUSTER", "MYID")).Text;
 
     private static Task FirstSlotsMovedAsync(CopySource source) =>
-        Eventually.TrueAsync("the move", async () => (await RespConnection.OnceAsync(source.Ports[0], "CLUSTER", "NODES")).Text.Contains(" 3001-", StringComparison.Ordinal));
+        Eventually.TrueAsync(
+            "the move", async () => (await RespConnection.OnceAsync(source.Ports[0], "CLUSTER", "NODES")).Text.Contains(" 3001-", StringComparison.Ordinal));
 
     private static async Task<List<int>> MastersAsync(IEnumerable<int> ports)
     {
@@ -110,7 +112,8 @@ public sealed class CopyTests : IDisposable
     }
 
     /// <summary>Only database 0 is in use, and a node of a cluster refuses to select another.</summary>
-    private static async Task<List<string>> ContentAsync(IEnumerable<int> ports) => [.. (await MastersAsync(ports)).SelectMany(port => ServerContent.Read(port, databases: 1)).Order(StringComparer.Ordinal)];
+    private static async Task<List<string>> ContentAsync(IEnumerable<int> ports) =>
+        [.. (await MastersAsync(ports)).SelectMany(port => ServerContent.Read(port, databases: 1)).Order(StringComparer.Ordinal)];
 
     private static async Task CutOverAsync(TestProcess copy, CopySource source, LocalCluster target)
     {
@@ -171,5 +174,6 @@ public sealed class CopyTests : IDisposable
     }
 
     private TestProcess StartCopy(int sourcePort, LocalCluster target, params string[] arguments) =>
-        TestProcess.AkkaKv(["copy", "--from", $"127.0.0.1:{sourcePort}", "--to", $"127.0.0.1:{target.RouterPort}", "--work-dir", _work.FullName, "--json", .. arguments]);
+        TestProcess.AkkaKv(
+            ["copy", "--from", $"127.0.0.1:{sourcePort}", "--to", $"127.0.0.1:{target.RouterPort}", "--work-dir", _work.FullName, "--json", .. arguments]);
 }

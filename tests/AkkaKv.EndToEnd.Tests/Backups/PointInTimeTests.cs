@@ -35,7 +35,8 @@ public sealed class PointInTimeTests
     {
         using var source = await LocalCluster.StartShardsAsync(3, replicas: 2);
         using AppendingClient first = new(source.RouterPort, "first"), second = new(source.RouterPort, "second");
-        using var follower = TestProcess.AkkaKv(store.Variables, "backup", "follow", Archive, "--from", $"127.0.0.1:{source.RouterPort}", "--metrics", $"127.0.0.1:{_metricsPort}");
+        using var follower = TestProcess.AkkaKv(
+            store.Variables, "backup", "follow", Archive, "--from", $"127.0.0.1:{source.RouterPort}", "--metrics", $"127.0.0.1:{_metricsPort}");
         int NodeOf(int shard, int index) => source.DataPorts[index] + (shard * LocalCluster.ShardOffset);
         await ArchivedAsync(follower, DateTimeOffset.UtcNow);
 
@@ -66,7 +67,8 @@ public sealed class PointInTimeTests
         await Eventually.TrueAsync($"a stored point after {time:O}", deadline: TimeSpan.FromSeconds(60), condition: async () =>
         {
             Assert.False(follower.HasEnded, follower.Output);
-            var line = (await http.GetStringAsync($"http://127.0.0.1:{_metricsPort}/metrics")).Split('\n').Single(line => line.StartsWith(metric, StringComparison.Ordinal));
+            var line = (await http.GetStringAsync($"http://127.0.0.1:{_metricsPort}/metrics")).Split('\n')
+                .Single(line => line.StartsWith(metric, StringComparison.Ordinal));
             return decimal.Parse(line[metric.Length..], CultureInfo.InvariantCulture) * 1000 > time.ToUnixTimeMilliseconds();
         });
     }

@@ -80,14 +80,16 @@ public sealed class RedisFinderTests : IDisposable
     {
         await StartAsync(server, _port, "requirepass for-data");
         await StartAsync(server, _port + 1, "requirepass for-data");
-        await StartAsync(server, _port + 2, $"requirepass \"{password}\"\nsentinel monitor one {Host} {_port} 1\nsentinel monitor two {Host} {_port + 1} 1", "--sentinel");
+        await StartAsync(
+            server, _port + 2, $"requirepass \"{password}\"\nsentinel monitor one {Host} {_port} 1\nsentinel monitor two {Host} {_port + 1} 1", "--sentinel");
 
         Assert.Equal(_port + 1, Assert.Single((await FindAsync(Named("two"))).Masters).Address.Port);
         Assert.Equal(BackupFailureKind.Usage, (await Assert.ThrowsAsync<BackupException>(() => FindAsync(Named("")))).Failure);
         Assert.Equal(BackupFailureKind.Usage, (await Assert.ThrowsAsync<BackupException>(() => FindAsync(Named("three")))).Failure);
         Assert.Equal(BackupFailureKind.Denied, (await Assert.ThrowsAsync<BackupException>(() => FindAsync(FinderAt(_port + 2)))).Failure);
 
-        ClusterFinder Named(string name) => new(_loop, new ServerAccess { Address = new HostPort(Host, _port + 2), Password = "for-data", SentinelPassword = password, MasterName = name });
+        ClusterFinder Named(string name) =>
+            new(_loop, new ServerAccess { Address = new HostPort(Host, _port + 2), Password = "for-data", SentinelPassword = password, MasterName = name });
     }
 
     [RequiresProgram(Peer.Redis70Server)]
@@ -136,7 +138,8 @@ public sealed class RedisFinderTests : IDisposable
         await CallAsync(_port, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
 
         Assert.Equal(["0-99", "100-16383"], before.OrderBy(master => master.Address.Port).Select(master => master.Slots.ToString()));
-        Assert.Equal(before.Select(master => master.Address.Port == _port ? master with { Address = new HostPort(Host, _port + 2) } : master), (await FindAsync(finder)).Masters);
+        Assert.Equal(before.Select(master => master.Address.Port == _port ? master with { Address = new HostPort(Host, _port + 2) } : master),
+            (await FindAsync(finder)).Masters);
     }
 
     private static async Task<string> CallAsync(int port, params string[] command)
@@ -147,7 +150,8 @@ public sealed class RedisFinderTests : IDisposable
     }
 
     private static Task AwaitAsync(string text, int port, params string[] command) =>
-        Eventually.TrueAsync($"'{text}' from {port}", async () => (await RespConnection.OnceAsync(port, command)).ToString().Contains(text, StringComparison.Ordinal));
+        Eventually.TrueAsync(
+            $"'{text}' from {port}", async () => (await RespConnection.OnceAsync(port, command)).ToString().Contains(text, StringComparison.Ordinal));
 
     private ClusterFinder FinderAt(int port) => new(_loop, new ServerAccess { Address = new HostPort(Host, port) });
 
@@ -163,7 +167,8 @@ public sealed class RedisFinderTests : IDisposable
 
     private async Task<TestProcess> StartAsync(string server, int port, string settings, params string[] options)
     {
-        var process = TestProcess.Start(server, [_directory.Write($"{port}.conf", $"port {port}\nbind {Host}\ndir {_directory.FullName}\n{settings}\n"), .. options]);
+        var process = TestProcess.Start(
+            server, [_directory.Write($"{port}.conf", $"port {port}\nbind {Host}\ndir {_directory.FullName}\n{settings}\n"), .. options]);
         _processes.Add(process);
         await AwaitAsync("", port, "PING");
         return process;

@@ -100,10 +100,13 @@ public sealed class RedisRecorderTests : IDisposable
         await CallAsync(replica, "CLUSTER", "MEET", "127.0.0.1", $"{master}", $"{bus}");
         var id = await CallAsync(master, "CLUSTER", "MYID");
         await Eventually.TrueAsync("the replica's consent", async () => !(await RespConnection.OnceAsync(replica, "CLUSTER", "REPLICATE", id)).IsError);
-        await Eventually.TrueAsync("the replica at its master", async () => (await RespConnection.OnceAsync(master, "CLUSTER", "REPLICAS", id)).Items.Count == 1);
-        await Eventually.TrueAsync("the replica's stream", async () => (await CallAsync(master, "INFO", "replication")).Contains("state=online", StringComparison.Ordinal));
+        await Eventually.TrueAsync(
+            "the replica at its master", async () => (await RespConnection.OnceAsync(master, "CLUSTER", "REPLICAS", id)).Items.Count == 1);
+        await Eventually.TrueAsync(
+            "the replica's stream", async () => (await CallAsync(master, "INFO", "replication")).Contains("state=online", StringComparison.Ordinal));
         await FollowAsync(master);
-        await Eventually.TrueAsync("the recorder's stream", async () => (await CallAsync(master, "INFO", "replication")).Contains("port=0,state=online", StringComparison.Ordinal));
+        await Eventually.TrueAsync(
+            "the recorder's stream", async () => (await CallAsync(master, "INFO", "replication")).Contains("port=0,state=online", StringComparison.Ordinal));
 
         // While the stream is empty, the recorder's offset 0 is enough.
         await CallAsync(master, "FLUSHALL");
@@ -123,7 +126,8 @@ public sealed class RedisRecorderTests : IDisposable
     private Task<RestorePoint> FollowAsync(int port)
     {
         var access = new ServerAccess { Address = new HostPort("127.0.0.1", port) };
-        _following = ReadAsync(() => new Recorder(_loop, new ClusterFinder(_loop, access), access, _archive, new(), new JobProgress()).FollowAsync(_stop.Token)).Unwrap();
+        _following = ReadAsync(() => new Recorder(_loop, new ClusterFinder(_loop, access), access, _archive, new(), new JobProgress()).FollowAsync(_stop.Token))
+            .Unwrap();
         return AwaitPointAsync();
     }
 

@@ -34,7 +34,8 @@ public sealed class S3StoreTests(ITestOutputHelper output)
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
         var credentials = new BasicAWSCredentials("key", "secret");
-        await AssertFailsAsync(S3Store.Open(Url, $"http://{silent.LocalEndpoint}", credentials, "us-east-1", TimeSpan.FromMilliseconds(100)), BackupFailureKind.Unreachable, "does not answer");
+        await AssertFailsAsync(S3Store.Open(Url, $"http://{silent.LocalEndpoint}", credentials, "us-east-1", TimeSpan.FromMilliseconds(100)),
+            BackupFailureKind.Unreachable, "does not answer");
         server.Process.Kill();
         await server.Process.EndAsync();
         await AssertFailsAsync(server.OpenStore(Url), BackupFailureKind.Unreachable, "refused");

@@ -8,29 +8,37 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 public abstract class DashboardTests(ISharedServer server)
 {
     /// <summary>
-    /// Fields of INFO that redis_exporter turns into metrics, of servers without cluster, modules and sentinel; without those of Redis's forks (copy on write), of its one main
-    /// thread, and of replication's share of the network, which are not known here.
+    /// Fields of INFO that redis_exporter turns into metrics, of servers without cluster, modules and sentinel; without those of Redis's forks (copy on write),
+    /// of its one main thread, and of replication's share of the network, which are not known here.
     /// </summary>
     private static readonly string[] ExportedFields =
     [
-        "uptime_in_seconds", "process_id", "io_threads_active", "connected_clients", "blocked_clients", "maxclients", "tracking_clients", "clients_in_timeout_table",
+        "uptime_in_seconds", "process_id", "io_threads_active", "connected_clients", "blocked_clients", "maxclients", "tracking_clients",
+        "clients_in_timeout_table",
         "client_recent_max_input_buffer", "client_recent_max_output_buffer",
-        "allocator_active", "allocator_allocated", "allocator_resident", "allocator_frag_ratio", "allocator_frag_bytes", "allocator_rss_ratio", "allocator_rss_bytes",
-        "used_memory", "used_memory_rss", "used_memory_peak", "used_memory_lua", "used_memory_vm_eval", "used_memory_scripts_eval", "used_memory_overhead", "used_memory_startup",
+        "allocator_active", "allocator_allocated", "allocator_resident", "allocator_frag_ratio", "allocator_frag_bytes", "allocator_rss_ratio",
+        "allocator_rss_bytes",
+        "used_memory", "used_memory_rss", "used_memory_peak", "used_memory_lua", "used_memory_vm_eval", "used_memory_scripts_eval", "used_memory_overhead",
+        "used_memory_startup",
         "used_memory_dataset", "number_of_cached_scripts", "number_of_functions", "number_of_libraries", "used_memory_vm_functions", "used_memory_scripts",
-        "used_memory_functions", "used_memory_vm_total", "maxmemory", "mem_fragmentation_ratio", "mem_fragmentation_bytes", "mem_clients_slaves", "mem_clients_normal",
+        "used_memory_functions", "used_memory_vm_total", "maxmemory", "mem_fragmentation_ratio", "mem_fragmentation_bytes", "mem_clients_slaves",
+        "mem_clients_normal",
         "mem_cluster_links", "mem_aof_buffer", "mem_not_counted_for_evict", "mem_total_replication_buffers", "lazyfree_pending_objects",
         "lazyfreed_objects", "active_defrag_running",
-        "loading", "async_loading", "rdb_changes_since_last_save", "rdb_bgsave_in_progress", "rdb_last_save_time", "rdb_last_bgsave_status", "rdb_last_bgsave_time_sec",
+        "loading", "async_loading", "rdb_changes_since_last_save", "rdb_bgsave_in_progress", "rdb_last_save_time", "rdb_last_bgsave_status",
+        "rdb_last_bgsave_time_sec",
         "rdb_current_bgsave_time_sec", "rdb_saves", "rdb_last_load_keys_expired", "rdb_last_load_keys_loaded", "aof_enabled", "aof_rewrite_in_progress",
         "aof_rewrite_scheduled", "aof_last_rewrite_time_sec", "aof_current_rewrite_time_sec", "aof_last_bgrewrite_status", "aof_last_write_status",
         "current_eviction_exceeded_time", "total_eviction_exceeded_time", "total_connections_received", "total_commands_processed", "instantaneous_ops_per_sec",
         "total_net_input_bytes", "total_net_output_bytes", "instantaneous_input_kbps", "instantaneous_output_kbps",
         "rejected_connections", "sync_full", "sync_partial_ok", "sync_partial_err", "expired_keys", "expired_stale_perc", "expired_time_cap_reached_count",
-        "expire_cycle_cpu_milliseconds", "evicted_keys", "evicted_clients", "keyspace_hits", "keyspace_misses", "pubsub_channels", "pubsub_patterns", "pubsubshard_channels",
+        "expire_cycle_cpu_milliseconds", "evicted_keys", "evicted_clients", "keyspace_hits", "keyspace_misses", "pubsub_channels", "pubsub_patterns",
+        "pubsubshard_channels",
         "latest_fork_usec", "migrate_cached_sockets", "slave_expires_tracked_keys", "active_defrag_hits", "active_defrag_misses", "active_defrag_key_hits",
-        "active_defrag_key_misses", "total_active_defrag_time", "current_active_defrag_time", "tracking_total_keys", "tracking_total_items", "tracking_total_prefixes",
-        "unexpected_error_replies", "total_error_replies", "dump_payload_sanitizations", "total_reads_processed", "total_writes_processed", "io_threaded_reads_processed",
+        "active_defrag_key_misses", "total_active_defrag_time", "current_active_defrag_time", "tracking_total_keys", "tracking_total_items",
+        "tracking_total_prefixes",
+        "unexpected_error_replies", "total_error_replies", "dump_payload_sanitizations", "total_reads_processed", "total_writes_processed",
+        "io_threaded_reads_processed",
         "io_threaded_writes_processed", "total_forks", "reply_buffer_shrinks", "reply_buffer_expands",
         "role", "connected_slaves", "master_repl_offset", "second_repl_offset", "repl_backlog_active", "repl_backlog_size", "repl_backlog_first_byte_offset",
         "repl_backlog_histlen", "master_failover_state", "used_cpu_sys", "used_cpu_user", "used_cpu_sys_children", "used_cpu_user_children", "cluster_enabled",

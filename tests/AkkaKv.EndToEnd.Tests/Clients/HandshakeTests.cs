@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>Replays the handshakes of client libraries, each as one batch on one connection. Each reply must have the form that the library expects, and an error must keep the connection open.</summary>
+/// <summary>
+/// Replays the handshakes of client libraries, each as one batch on one connection. Each reply must have the form that the library expects, and an error must
+/// keep the connection open.
+/// </summary>
 public abstract class HandshakeTests(ISharedServer server)
 {
     [Theory]

@@ -11,7 +11,8 @@ public sealed class MigrationEndToEndTests
 {
     private static readonly string[][] Values =
     [
-        ["SET", "string", "text"], ["SET", "number", "42"], ["RPUSH", "list", "a", "b", "c"], ["HSET", "hash", "f", "v", "g", "w"], ["SADD", "set", "1", "2", "x"],
+        ["SET", "string", "text"], ["SET", "number", "42"], ["RPUSH", "list", "a", "b", "c"], ["HSET", "hash", "f", "v", "g", "w"],
+        ["SADD", "set", "1", "2", "x"],
         ["ZADD", "zset", "1.5", "a", "2", "b"], ["XADD", "stream", "1-1", "f", "v"],
     ];
 
@@ -81,7 +82,8 @@ public sealed class MigrationEndToEndTests
         string target = $"{secured.Port}";
         Assert.StartsWith("ERR Target instance replied with error: NOAUTH", (await node.CallAsync("MIGRATE", "127.0.0.1", target, "key", "0", "5000")).Text);
         Assert.StartsWith(
-            "ERR Target instance replied with error: WRONGPASS", (await node.CallAsync("MIGRATE", "127.0.0.1", target, "key", "0", "5000", "AUTH", "wrong")).Text);
+            "ERR Target instance replied with error: WRONGPASS",
+            (await node.CallAsync("MIGRATE", "127.0.0.1", target, "key", "0", "5000", "AUTH", "wrong")).Text);
         Assert.Equal("OK", (await node.CallAsync("MIGRATE", "127.0.0.1", target, "key", "0", "5000", "AUTH2", "default", "secret")).Text);
         Assert.Equal("NOKEY", (await node.CallAsync("MIGRATE", "127.0.0.1", target, "key", "0", "5000", "AUTH", "secret")).Text);
     }

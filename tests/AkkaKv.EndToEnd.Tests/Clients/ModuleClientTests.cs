@@ -6,7 +6,9 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>Three libraries use every command for JSON documents, filters and sketches, in both protocols. A command that one of them leaves out fails its test.</summary>
+/// <summary>
+/// Three libraries use every command for JSON documents, filters and sketches, in both protocols. A command that one of them leaves out fails its test.
+/// </summary>
 public abstract class ModuleClientTests(ISharedServer server)
 {
     private static readonly string[] Families = ["json.", "bf.", "cf.", "cms.", "topk.", "tdigest."];
@@ -16,7 +18,8 @@ public abstract class ModuleClientTests(ISharedServer server)
     [InlineData(RedisProtocol.Resp3)]
     public Task NRedisStack_uses_every_command(RedisProtocol protocol) => AssertUsesEveryCommandAsync(async () =>
     {
-        await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{server.Port},syncTimeout=10000,connectTimeout=10000,protocol={protocol}");
+        await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(
+            $"127.0.0.1:{server.Port},syncTimeout=10000,connectTimeout=10000,protocol={protocol}");
         Assert.Equal(protocol, connection.GetServers()[0].Protocol);
         await new NRedisStackModules(connection.GetDatabase(), protocol).UseAllAsync();
     });
@@ -39,7 +42,8 @@ public abstract class ModuleClientTests(ISharedServer server)
     private async Task AssertUsesEveryCommandAsync(Func<Task> use)
     {
         string[] listed = [.. (await server.CallAsync("COMMAND", "LIST")).Items.Select(name => name.Text.ToLowerInvariant())];
-        string[] commands = [.. listed.Where(name => Families.Any(name.StartsWith) && !listed.Any(other => other.StartsWith($"{name}|", StringComparison.Ordinal)))];
+        string[] commands =
+            [.. listed.Where(name => Families.Any(name.StartsWith) && !listed.Any(other => other.StartsWith($"{name}|", StringComparison.Ordinal)))];
         Assert.All(Families, family => Assert.Contains(commands, name => name.StartsWith(family, StringComparison.Ordinal)));
 
         Dictionary<string, long> before = await CountSuccessfulCallsAsync();
@@ -75,6 +79,7 @@ public abstract class ModuleClientTests(ISharedServer server)
     [Collection(SharedShards.Collection)]
     public sealed class OfShards(SharedShards shards) : ModuleClientTests(shards)
     {
-        protected override Task<int[]> MasterPortsAsync() => Task.WhenAll(Enumerable.Range(1, SharedShards.Count).Select(number => shards.MasterPortAsync($"shard{number}")));
+        protected override Task<int[]> MasterPortsAsync() =>
+            Task.WhenAll(Enumerable.Range(1, SharedShards.Count).Select(number => shards.MasterPortAsync($"shard{number}")));
     }
 }

@@ -36,7 +36,8 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
     private async Task UseDocumentsAsync(JsonCommands json)
     {
         (string lamp, string desk, string absent) = (Key("json", "lamp"), Key("json", "desk"), Key("json", "absent"));
-        Assert.True(await json.SetAsync(lamp, "$", new { name = "lämp", price = 20, stock = new { shop = 3, depot = 40 }, tags = (string[])["red", "tall"], lit = false }));
+        Assert.True(await json.SetAsync(
+            lamp, "$", new { name = "lämp", price = 20, stock = new { shop = 3, depot = 40 }, tags = (string[])["red", "tall"], lit = false }));
         Assert.False(await json.SetAsync(lamp, "$.price", "1", When.NotExists));
         Assert.Equal("lämp", await json.GetAsync<string>(lamp, "$.name"));
         Assert.Equal("{\n\t\"shop\": 3,\n\t\"depot\": 40\n}", (string?)await json.GetAsync(lamp, indent: "\t", newLine: "\n", space: " ", path: ".stock"));
@@ -73,7 +74,8 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
         // ForgetAsync sends JSON.DEL.
         Assert.Equal(1, (long)await database.ExecuteAsync("JSON.FORGET", desk));
         Assert.Contains("line 1 column 9", (await Assert.ThrowsAsync<RedisServerException>(() => json.SetAsync(lamp, "$", """{"name":}"""))).Message);
-        Assert.Equal("""[{"name":"lampshade","price":22.5,"stock":{"shop":0},"tags":["brass","tall"],"lit":true}]""", (string?)await json.GetAsync(lamp, path: "$"));
+        Assert.Equal(
+            """[{"name":"lampshade","price":22.5,"stock":{"shop":0},"tags":["brass","tall"],"lit":true}]""", (string?)await json.GetAsync(lamp, path: "$"));
     }
 
     /// <summary>RESP2 has the results of arithmetic as JSON text, and RESP3 as an array.</summary>
@@ -121,7 +123,8 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
 
     private async Task UseCountMinSketchesAsync(CmsCommands sketches)
     {
-        (string monday, string tuesday, string sum, string estimated) = (Key("cms", "monday"), Key("cms", "tuesday"), Key("cms", "sum"), Key("cms", "estimated"));
+        (string monday, string tuesday, string sum, string estimated) = (Key("cms", "monday"), Key("cms", "tuesday"), Key("cms", "sum"),
+            Key("cms", "estimated"));
         foreach (string key in (string[])[monday, tuesday, sum])
         {
             Assert.True(await sketches.InitByDimAsync(key, width: 500, depth: 4));

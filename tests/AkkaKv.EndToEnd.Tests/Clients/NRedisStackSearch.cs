@@ -47,7 +47,8 @@ internal sealed class NRedisStackSearch(IDatabase database, string prefix)
         await AssertRefusedAsync("Index already exists", () => _search.CreateAsync(_index, new FTCreateParams(), schema));
         foreach ((string name, string title, string kind, int price, int stock, string shop, float[] embedding) in Products)
         {
-            HashEntry[] fields = [new("title", title), new("kind", kind), new("price", price), new("stock", stock), new("shop", shop), new("embedding", Bytes(embedding))];
+            HashEntry[] fields = [new("title", title), new("kind", kind), new("price", price), new("stock", stock), new("shop", shop),
+                new("embedding", Bytes(embedding))];
             await database.HashSetAsync(prefix + name, fields);
         }
 
@@ -59,7 +60,8 @@ internal sealed class NRedisStackSearch(IDatabase database, string prefix)
 
     private async Task SearchAsync()
     {
-        SearchResult page = await _search.SearchAsync(_index, new Query("read").SetSortBy("price", ascending: false).Limit(1, 2).ReturnFields(new FieldName("price", "cost")));
+        SearchResult page = await _search.SearchAsync(
+            _index, new Query("read").SetSortBy("price", ascending: false).Limit(1, 2).ReturnFields(new FieldName("price", "cost")));
         Assert.Equal(3, page.TotalResults);
         Assert.Equal([($"{prefix}lamp", 20), ($"{prefix}torch", 10)], page.Documents.Select(document => (document.Id, (int)document["cost"])));
         Assert.Equal(["torch"], await FindAsync(new Query("reads").SetVerbatim().SetNoContent()));
@@ -81,7 +83,8 @@ internal sealed class NRedisStackSearch(IDatabase database, string prefix)
     private async Task AggregateAsync()
     {
         AggregationRequest byKind = new AggregationRequest("*")
-            .GroupBy("@kind", Reducers.Count().As("count"), Reducers.Sum("@price").As("sum")).Filter("@count > 1").Apply("@sum / @count", "mean").SortBy(SortedField.Desc("@mean"));
+            .GroupBy("@kind", Reducers.Count().As("count"), Reducers.Sum("@price").As("sum")).Filter("@count > 1").Apply("@sum / @count", "mean")
+            .SortBy(SortedField.Desc("@mean"));
         List<Row> groups = await _search.AggregateAsyncEnumerable(_index, byKind).ToListAsync();
         Assert.Equal([("furniture", 140), ("light", 15)], groups.Select(row => (row.GetString("kind"), row.GetLong("mean"))));
 
@@ -123,7 +126,8 @@ internal sealed class NRedisStackSearch(IDatabase database, string prefix)
         Assert.Equal(
             ["""{"Name":"rug","Title":"red rug","Kind":"textile","Price":50,"Stock":7,"Shop":"12.5,41.9","Embedding":[4,4]}"""],
             (await _search.SearchAsync(_index, new Query("@kind:{textile}"))).ToJson());
-        Query within = new Query("@embedding:[VECTOR_RANGE 4 $to]=>{$YIELD_DISTANCE_AS: distance}").AddParam("to", Bytes(0, 0)).SetSortBy("distance", ascending: false);
+        Query within = new Query("@embedding:[VECTOR_RANGE 4 $to]=>{$YIELD_DISTANCE_AS: distance}").AddParam("to", Bytes(0, 0))
+            .SetSortBy("distance", ascending: false);
         Assert.Equal(["desk", "torch", "lamp"], await FindAsync(within));
         Assert.True(await _search.DropIndexAsync(_index, dd: true));
     }

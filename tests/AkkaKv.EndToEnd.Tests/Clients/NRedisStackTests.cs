@@ -7,7 +7,9 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>NRedisStack's additions for core Redis, and the error that it gets for a missing module. <see cref="ModuleClientTests"/> covers the built-in modules.</summary>
+/// <summary>
+/// NRedisStack's additions for core Redis, and the error that it gets for a missing module. <see cref="ModuleClientTests"/> covers the built-in modules.
+/// </summary>
 public abstract class NRedisStackTests(ISharedServer server)
 {
     [Fact]

@@ -18,10 +18,12 @@ public abstract class RedisCliModesTests(ISharedServer server)
         }
 
         string big = await CliAsync("--bigkeys");
-        foreach (string found in (string[])["string found \"cli:string\" has 5000 bytes", "list found \"cli:list\" has 3 items", "set found \"cli:set\" has 2 members", "hash found \"cli:hash\" has 1 fields",
+        foreach (string found in (string[])["string found \"cli:string\" has 5000 bytes", "list found \"cli:list\" has 3 items",
+            "set found \"cli:set\" has 2 members", "hash found \"cli:hash\" has 1 fields",
             "zset found \"cli:zset\" has 1 members", "stream found \"cli:stream\" has 1 entries"])
         {
-            Assert.Contains(found, big.Replace("'", "", StringComparison.Ordinal).Replace("   ", " ", StringComparison.Ordinal).Replace("  ", " ", StringComparison.Ordinal));
+            Assert.Contains(found,
+                big.Replace("'", "", StringComparison.Ordinal).Replace("   ", " ", StringComparison.Ordinal).Replace("  ", " ", StringComparison.Ordinal));
         }
 
         string memory = await CliAsync("--memkeys");
@@ -69,7 +71,8 @@ public abstract class RedisCliModesTests(ISharedServer server)
     }
 
     private async Task<string> CliAsync(params string[] arguments) =>
-        (await TestProcess.RunAsync("redis-cli", ["-h", "127.0.0.1", "-p", $"{server.Port}", .. arguments])).Output.Replace("\r\n", "\n", StringComparison.Ordinal);
+        (await TestProcess.RunAsync("redis-cli", ["-h", "127.0.0.1", "-p", $"{server.Port}", .. arguments])).Output.Replace("\r\n", "\n",
+            StringComparison.Ordinal);
 
     [Collection(SharedNode.Collection)]
     public sealed class OfDataNode(SharedNode node) : RedisCliModesTests(node);

@@ -38,7 +38,15 @@ internal sealed class RedisOmDocuments(RedisConnectionProvider provider)
                 Id = "b", Email = "bob@example.com", Notes = "hikes on Sundays", Since = Year(2021), IsActive = true, Tags = ["out-door"],
                 Home = new() { City = "Potsdam", Floor = 0, Place = new(13.06, 52.4) }, Orders = [new() { Item = "tent" }],
             },
-            new() { Id = "c", Email = "cleo@example.org", Notes = "reads", Since = Year(2023), IsActive = true, Home = new() { City = "Berlin", Floor = 7, Place = new(13.3, 52.45) } },
+            new()
+            {
+                Id = "c",
+                Email = "cleo@example.org",
+                Notes = "reads",
+                Since = Year(2023),
+                IsActive = true,
+                Home = new() { City = "Berlin", Floor = 7, Place = new(13.3, 52.45) },
+            },
             new() { Id = "d", Email = "dan@example.org", Since = Year(2024), Tags = ["new"] },
         ];
         foreach (Customer customer in customers)
@@ -69,7 +77,8 @@ internal sealed class RedisOmDocuments(RedisConnectionProvider provider)
             Customers.OrderByDescending(customer => customer.Since).Skip(1).Take(2).Select(customer => customer.Email).ToList());
 
         List<AggregationResult<Customer>> cities = await provider.AggregationSet<Customer>()
-            .GroupBy(row => row.RecordShell!.Home!.City).Average(row => row.RecordShell!.Home!.Floor).OrderByDescending(row => row["Home_City"]).Take(2).ToListAsync();
+            .GroupBy(row => row.RecordShell!.Home!.City).Average(row => row.RecordShell!.Home!.Floor).OrderByDescending(row => row["Home_City"]).Take(2)
+            .ToListAsync();
         Assert.Equal([("Potsdam", 0), ("Berlin", 5)], cities.Select(row => (row["Home_City"].ToString(), (int)row["Home_Floor_AVG"])));
     }
 

@@ -35,9 +35,29 @@ internal sealed class RedisOmHashes(RedisConnectionProvider provider)
         Assert.False(await provider.Connection.CreateIndexAsync(typeof(Employee)));
         Employee[] employees =
         [
-            new() { Id = "a", Name = "Ann Lee", Team = "R&D", Motto = "running makes me happy", Age = 25, Sales = 100, IsRemote = true, Office = new(13.4, 52.52) },
+            new()
+            {
+                Id = "a",
+                Name = "Ann Lee",
+                Team = "R&D",
+                Motto = "running makes me happy",
+                Age = 25,
+                Sales = 100,
+                IsRemote = true,
+                Office = new(13.4, 52.52),
+            },
             new() { Id = "b", Name = "Bob Stone", Team = "R&D", Motto = "happy customers return", Age = 32, Sales = 250.5, Office = new(13.06, 52.4) },
-            new() { Id = "c", Name = "Cleo Lee", Team = "Field Sales", Motto = "run the numbers", Age = 41, Sales = 900, IsRemote = true, Office = new(2.35, 48.86) },
+            new()
+            {
+                Id = "c",
+                Name = "Cleo Lee",
+                Team = "Field Sales",
+                Motto = "run the numbers",
+                Age = 41,
+                Sales = 900,
+                IsRemote = true,
+                Office = new(2.35, 48.86),
+            },
             new() { Id = "d", Name = "Dan Ortiz", Team = "Field Sales", Motto = "numbers never lie", Age = 47, Sales = 700, Office = new(-0.13, 51.51) },
             new() { Id = "e", Name = "Eve Adams", Team = "Support", Motto = "ask first", Age = 55, Sales = 50, Office = new(12.5, 41.9) },
         ];
@@ -65,7 +85,8 @@ internal sealed class RedisOmHashes(RedisConnectionProvider provider)
 
         Assert.Equal("cdbae", Ids(Employees.OrderByDescending(employee => employee.Sales)));
         Assert.Equal("bcd", Ids(Employees.OrderBy(employee => employee.Name).Skip(1).Take(3)));
-        Assert.Equal(["Dan Ortiz", "Eve Adams"], Employees.Where(employee => employee.Age >= 47).OrderBy(employee => employee.Age).Select(employee => employee.Name).ToList());
+        Assert.Equal(["Dan Ortiz", "Eve Adams"],
+            Employees.Where(employee => employee.Age >= 47).OrderBy(employee => employee.Age).Select(employee => employee.Name).ToList());
         Assert.Equal(3, await Employees.CountAsync(employee => employee.Age > 40));
         Assert.False(await Employees.AnyAsync(employee => employee.Age < 18));
         Employee bob = await Employees.SingleAsync(employee => employee.Age == 32);
@@ -79,12 +100,15 @@ internal sealed class RedisOmHashes(RedisConnectionProvider provider)
         Assert.Equal(3, await Rows.CountDistinctAsync(row => row.RecordShell!.Team));
 
         List<AggregationResult<Employee>> teams = await Rows.Where(row => row.RecordShell!.Age < 50)
-            .GroupBy(row => row.RecordShell!.Team).Sum(row => row.RecordShell!.Sales).CountGroupMembers().OrderByDescending(row => row["Sales_SUM"]).ToListAsync();
-        Assert.Equal([("field sales", 1600, 2), ("r&d", 350.5, 2)], teams.Select(row => (row["Team"].ToString().ToLowerInvariant(), (double)row["Sales_SUM"], (int)row["COUNT"])));
+            .GroupBy(row => row.RecordShell!.Team).Sum(row => row.RecordShell!.Sales).CountGroupMembers().OrderByDescending(row => row["Sales_SUM"])
+            .ToListAsync();
+        Assert.Equal([("field sales", 1600, 2), ("r&d", 350.5, 2)],
+            teams.Select(row => (row["Team"].ToString().ToLowerInvariant(), (double)row["Sales_SUM"], (int)row["COUNT"])));
 
         List<AggregationResult<Employee>> older = await Rows.Load(row => row.RecordShell!.Name).Apply(row => row.RecordShell!.Age + 10, "Later")
             .Apply(row => row.RecordShell!.Name.ToUpper(), "Loud").Filter(row => row["Later"] > 40).OrderBy(row => row["Later"]).ToListAsync();
-        Assert.Equal([("BOB STONE", 42), ("CLEO LEE", 51), ("DAN ORTIZ", 57), ("EVE ADAMS", 65)], older.Select(row => (row["Loud"].ToString(), (int)row["Later"])));
+        Assert.Equal(
+            [("BOB STONE", 42), ("CLEO LEE", 51), ("DAN ORTIZ", 57), ("EVE ADAMS", 65)], older.Select(row => (row["Loud"].ToString(), (int)row["Later"])));
 
         Assert.Equal("abcde", SortedIds((await Rows.LoadAll().ToListAsync()).Select(row => row.Hydrate())));
     }

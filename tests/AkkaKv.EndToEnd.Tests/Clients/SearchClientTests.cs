@@ -5,7 +5,9 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>Libraries and frameworks use search as their users do. Each drops its indexes again, and each expects the same answers from every kind of server.</summary>
+/// <summary>
+/// Libraries and frameworks use search as their users do. Each drops its indexes again, and each expects the same answers from every kind of server.
+/// </summary>
 public abstract class SearchClientTests(ISharedServer server)
 {
     [Theory]
@@ -48,14 +50,16 @@ public abstract class SearchClientTests(ISharedServer server)
     [RequiresProgramTheory(PythonScripts.RedisPy)]
     [InlineData(2)]
     [InlineData(3)]
-    public Task Redis_py_creates_changes_and_searches_an_index(int resp) => PythonScripts.RunAsync(PythonScripts.RedisPy, "redis_py_search.py", server.Port, resp);
+    public Task Redis_py_creates_changes_and_searches_an_index(int resp) =>
+        PythonScripts.RunAsync(PythonScripts.RedisPy, "redis_py_search.py", server.Port, resp);
 
     [RequiresProgram(PythonScripts.RedisVl)]
     public Task RedisVL_searches_caches_and_routes() => PythonScripts.RunAsync(PythonScripts.RedisVl, "redisvl_search.py", server.Port);
 
     private async Task<ConnectionMultiplexer> ConnectAsync(RedisProtocol protocol)
     {
-        ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{server.Port},syncTimeout=10000,connectTimeout=10000,protocol={protocol}");
+        ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(
+            $"127.0.0.1:{server.Port},syncTimeout=10000,connectTimeout=10000,protocol={protocol}");
         Assert.Equal(protocol, connection.GetServers()[0].Protocol);
         return connection;
     }

@@ -16,7 +16,8 @@ public sealed class StackExchangeRedisAtVersion8Tests
     public async Task Locks_and_expiring_fields_work_by_the_newer_commands()
     {
         using DataNode node = await DataNode.StartAsync("akkakv.redis-version=8.8");
-        await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{node.Port},syncTimeout=10000,connectTimeout=10000");
+        await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(
+            $"127.0.0.1:{node.Port},syncTimeout=10000,connectTimeout=10000");
         IDatabase database = connection.GetDatabase();
         Assert.Equal(new Version(8, 8, 0), connection.GetServer("127.0.0.1", node.Port).Version);
 
@@ -42,7 +43,8 @@ public sealed class StackExchangeRedisAtVersion8Tests
             await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{node.Port},{Options},protocol={protocol}");
             IServer server = connection.GetServer("127.0.0.1", node.Port);
             Assert.Equal(protocol, server.Protocol);
-            (string Features, Func<bool> Works)[] uses = [.. UsesOfValues(connection.GetDatabase()), .. UsesOfServer(connection.GetDatabase(), server, connection.GetSubscriber())];
+            (string Features, Func<bool> Works)[] uses = [.. UsesOfValues(connection.GetDatabase()),
+                .. UsesOfServer(connection.GetDatabase(), server, connection.GetSubscriber())];
             foreach ((string features, Func<bool> works) in uses)
             {
                 await server.FlushAllDatabasesAsync();
@@ -51,8 +53,10 @@ public sealed class StackExchangeRedisAtVersion8Tests
 
             // ReplicaCommands has no synchronous form, and ClusterSlotStats needs a cluster.
             await server.ReplicaOfAsync(null!);
-            IEnumerable<string> turnedOn = typeof(RedisFeatures).GetProperties().Where(feature => feature.GetValue(server.Features) is true).Select(feature => feature.Name);
-            Assert.Equal(["ClusterSlotStats", "ReplicaCommands"], turnedOn.Except(uses.SelectMany(use => use.Features.Split(' '))).Order(StringComparer.Ordinal));
+            IEnumerable<string> turnedOn = typeof(RedisFeatures).GetProperties().Where(feature => feature.GetValue(server.Features) is true)
+                .Select(feature => feature.Name);
+            Assert.Equal(
+                ["ClusterSlotStats", "ReplicaCommands"], turnedOn.Except(uses.SelectMany(use => use.Features.Split(' '))).Order(StringComparer.Ordinal));
         }
     }
 
@@ -63,8 +67,10 @@ public sealed class StackExchangeRedisAtVersion8Tests
         using TestDirectory directory = new();
         int port = FreePorts.One();
         using TestProcess node = TestProcess.AkkaKv(
-            "redis-server", "--port", $"{port}", "--bind", "127.0.0.1", "--dir", directory.FullName, "--redis-version", "8.8", "--cluster-enabled", "yes", "--cluster-port", $"{FreePorts.One()}");
-        await Eventually.TrueAsync("it takes the slots", async () => (await RespConnection.OnceAsync(port, "CLUSTER", "ADDSLOTSRANGE", "0", "16383")).Text == "OK");
+            "redis-server", "--port", $"{port}", "--bind", "127.0.0.1", "--dir", directory.FullName, "--redis-version", "8.8", "--cluster-enabled", "yes",
+            "--cluster-port", $"{FreePorts.One()}");
+        await Eventually.TrueAsync(
+            "it takes the slots", async () => (await RespConnection.OnceAsync(port, "CLUSTER", "ADDSLOTSRANGE", "0", "16383")).Text == "OK");
         await Eventually.TrueAsync("it serves", async () => (await RespConnection.OnceAsync(port, "SET", "hello", "1")).Text == "OK");
         await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{port},{Options}");
         IServer server = connection.GetServer("127.0.0.1", port);
@@ -77,22 +83,34 @@ public sealed class StackExchangeRedisAtVersion8Tests
     /// <summary>Properties of <see cref="RedisFeatures"/>, and calls that depend on them. Each begins without keys.</summary>
     private static (string, Func<bool>)[] UsesOfValues(IDatabase db) =>
     [
-        ("SetWithValueCheck", () => db.StringSet("k", "a") && !db.StringSet("k", "b", Hour, ValueCondition.Equal("x")) && db.StringSet("k", "b", Hour, ValueCondition.DigestEqual("a"))),
-        ("DeleteWithValueCheck", () => db.StringSet("k", "a") && !db.StringDelete("k", ValueCondition.NotEqual("a")) && db.StringDelete("k", db.StringDigest("k")!.Value)),
-        ("SetConditional SetKeepTtl Persist", () => db.StringSet("k", "a", Hour, When.NotExists) && db.StringSet("k", "b", Expiration.KeepTtl) && db.KeyPersist("k")),
-        ("SetAndGet SetNotExistsAndGet GetDelete", () => db.StringSetAndGet("k", "a").IsNull && db.StringSetAndGet("k", "b", when: When.NotExists) == "a" && db.StringGetDelete("k") == "a"),
-        ("MillisecondExpiry ExpireOverwrite", () => db.StringSet("k", "a", Hour) && db.KeyExpire("k", TimeSpan.FromMilliseconds(90_001)) && db.KeyTimeToLive("k") < Hour / 2),
-        ("StringSetRange StringLength KeyTouch Unlink", () => db.StringSetRange("k", 2, "a") == 3 && db.StringLength("k") == 3 && db.KeyTouch("k") && db.KeyDelete("k")),
+        ("SetWithValueCheck", () => db.StringSet("k", "a") && !db.StringSet("k", "b", Hour, ValueCondition.Equal("x"))
+            && db.StringSet("k", "b", Hour, ValueCondition.DigestEqual("a"))),
+        ("DeleteWithValueCheck",
+            () => db.StringSet("k", "a") && !db.StringDelete("k", ValueCondition.NotEqual("a")) && db.StringDelete("k", db.StringDigest("k")!.Value)),
+        ("SetConditional SetKeepTtl Persist",
+            () => db.StringSet("k", "a", Hour, When.NotExists) && db.StringSet("k", "b", Expiration.KeepTtl) && db.KeyPersist("k")),
+        ("SetAndGet SetNotExistsAndGet GetDelete",
+            () => db.StringSetAndGet("k", "a").IsNull && db.StringSetAndGet("k", "b", when: When.NotExists) == "a" && db.StringGetDelete("k") == "a"),
+        ("MillisecondExpiry ExpireOverwrite",
+            () => db.StringSet("k", "a", Hour) && db.KeyExpire("k", TimeSpan.FromMilliseconds(90_001)) && db.KeyTimeToLive("k") < Hour / 2),
+        ("StringSetRange StringLength KeyTouch Unlink",
+            () => db.StringSetRange("k", 2, "a") == 3 && db.StringLength("k") == 3 && db.KeyTouch("k") && db.KeyDelete("k")),
         ("BitwiseOperations", () => db.StringSet("k", "a") && db.StringBitOperation(Bitwise.Not, "to", "k") == 1 && db.StringBitCount("to") == 5),
         ("BitFieldReadOnly", () => db.StringSet("k", "a") && db.StringBitField("k", BitFieldOperation.Get(BitFieldEncoding.UInt8, 0)) == 97),
-        ("IncrementFloat HashStringLength HashVaradicDelete", () => db.HashIncrement("k", "a", 0.5) == 0.5 && db.HashStringLength("k", "a") == 3 && db.HashDelete("k", ["a", "b"]) == 1),
-        ("PushMultiple PushIfNotExists ListInsert", () => db.ListLeftPush("k", 1) == 1 && db.ListLeftPush("k", Three, When.Exists) == 4 && db.ListInsertAfter("k", 2, 4) == 5),
-        ("SetVaradicAddRemove MultipleRandom SetPopMultiple", () => db.SetAdd("k", Three) == 3 && db.SetRandomMembers("k", 2).Length == 2 && db.SetPop("k", 2).Length == 2),
+        ("IncrementFloat HashStringLength HashVaradicDelete",
+            () => db.HashIncrement("k", "a", 0.5) == 0.5 && db.HashStringLength("k", "a") == 3 && db.HashDelete("k", ["a", "b"]) == 1),
+        ("PushMultiple PushIfNotExists ListInsert",
+            () => db.ListLeftPush("k", 1) == 1 && db.ListLeftPush("k", Three, When.Exists) == 4 && db.ListInsertAfter("k", 2, 4) == 5),
+        ("SetVaradicAddRemove MultipleRandom SetPopMultiple",
+            () => db.SetAdd("k", Three) == 3 && db.SetRandomMembers("k", 2).Length == 2 && db.SetPop("k", 2).Length == 2),
         ("ReadOnlySort Scan", () => db.SetAdd("k", Three) == 3 && db.Sort("k").SequenceEqual(Three) && db.SetScan("k").Count() == 3),
-        ("SortedSetRangeStore SortedSetPop", () => db.SortedSetAdd("k", "a", 0.1) && db.SortedSetRangeAndStore("k", "to", 0, -1) == 1 && db.SortedSetPop("to")?.Score == 0.1),
-        ("HyperLogLogCountReplicaSafe HyperLogLogCountSlaveSafe", () => db.HyperLogLogAdd("k", Three) && db.HyperLogLogLength("k", CommandFlags.PreferReplica) == 3),
+        ("SortedSetRangeStore SortedSetPop",
+            () => db.SortedSetAdd("k", "a", 0.1) && db.SortedSetRangeAndStore("k", "to", 0, -1) == 1 && db.SortedSetPop("to")?.Score == 0.1),
+        ("HyperLogLogCountReplicaSafe HyperLogLogCountSlaveSafe",
+            () => db.HyperLogLogAdd("k", Three) && db.HyperLogLogLength("k", CommandFlags.PreferReplica) == 3),
         ("Geo", () => db.GeoAdd("k", 13.5, 38.5, "a") && db.GeoPosition("k", "a")?.Longitude is > 13 and < 14),
-        ("Streams", () => db.StreamAdd("k", "f", "v") == db.StreamInfo("k").LastEntry.Id && db.StreamCreateConsumerGroup("k", "g", 0) && db.StreamReadGroup("k", "g", "c").Length == 1
+        ("Streams", () => db.StreamAdd("k", "f", "v") == db.StreamInfo("k").LastEntry.Id && db.StreamCreateConsumerGroup("k", "g", 0)
+            && db.StreamReadGroup("k", "g", "c").Length == 1
             && db.StreamGroupInfo("k")[0].Lag == 0 && db.StreamConsumerInfo("k", "g")[0].PendingMessageCount == 1),
     ];
 

@@ -26,7 +26,8 @@ public sealed class StackExchangeRedisClusterTests(SharedCluster shared)
         Assert.Equal("2", known["num-other-sentinels"]);
         Assert.Contains(await sentinel.SentinelMasterAsync("mymaster"), pair => pair.Key == "quorum" && pair.Value == "2");
 
-        IEnumerable<int> replicas = (await sentinel.SentinelReplicasAsync("mymaster")).Select(replica => int.Parse(replica.Single(pair => pair.Key == "port").Value, null));
+        IEnumerable<int> replicas = (await sentinel.SentinelReplicasAsync("mymaster"))
+            .Select(replica => int.Parse(replica.Single(pair => pair.Key == "port").Value, null));
         Assert.Equal(shared.Cluster.DataPorts.Where(port => port != master), replicas.Order());
     }
 
@@ -74,7 +75,8 @@ public sealed class StackExchangeRedisClusterTests(SharedCluster shared)
         {
             int master = failover == 0 ? await shared.Cluster.MasterPortAsync() : await shared.FailOverAsync();
             await Eventually.TrueAsync($"a write to {master} after {failover} failovers", async () =>
-                await IncrementAsync(database) is { } && database.IdentifyEndpoint("ser:sentinel", CommandFlags.DemandMaster) is IPEndPoint to && to.Port == master);
+                await IncrementAsync(database) is { } && database.IdentifyEndpoint("ser:sentinel", CommandFlags.DemandMaster) is IPEndPoint to
+                    && to.Port == master);
         }
     }
 

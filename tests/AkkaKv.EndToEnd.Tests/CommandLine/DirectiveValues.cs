@@ -5,5 +5,6 @@ internal static class DirectiveValues
 {
     /// <summary>Spelled as in the file.</summary>
     public static readonly string[] Usual =
-        ["yes", "no", "0", "1", "-1", "50", "200", "99999999999", "1mb", "10%", "abc", "\"\"", "1 2", "everysec", "allkeys-lru", "local", "notice", "ip", "clients", "KEA"];
+        ["yes", "no", "0", "1", "-1", "50", "200", "99999999999", "1mb", "10%", "abc", "\"\"", "1 2", "everysec", "allkeys-lru", "local", "notice", "ip",
+            "clients", "KEA"];
 }

@@ -14,7 +14,8 @@ public sealed class FilesOfPeersTests : IDisposable
     private readonly int _deadPort = FreePorts.One();
 
     /// <summary>The lines that keep a process inside the test's directory and ports.</summary>
-    private string IsolationLines => $"port {_port}\nbind 127.0.0.1\ndir {_directory.FullName}\npidfile {_directory.FullName}/pid\ndaemonize no\nlogfile \"\"\n";
+    private string IsolationLines =>
+        $"port {_port}\nbind 127.0.0.1\ndir {_directory.FullName}\npidfile {_directory.FullName}/pid\ndaemonize no\nlogfile \"\"\n";
 
     public void Dispose() => _directory.Dispose();
 
@@ -79,7 +80,8 @@ public sealed class FilesOfPeersTests : IDisposable
     private static string ProgramOf(string server, string role) => server == Peer.ValkeyServer ? $"valkey-{role}" : $"redis-{role}";
 
     /// <summary>
-    /// The installed file without its addresses and paths. Valkey's package has none, so its directives are kept here. Empty if this user may not read Debian's.
+    /// The installed file without its addresses and paths. Valkey's package has none, so its directives are kept here. Empty if this user may not read
+    /// Debian's.
     /// </summary>
     private static string Shipped(string server, string inDebian, string inConda, string ofValkey)
     {

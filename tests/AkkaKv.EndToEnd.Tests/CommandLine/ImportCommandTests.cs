@@ -54,7 +54,8 @@ public sealed class ImportCommandTests : IDisposable
             """);
         Assert.Equal((0, ""), (code, notes.Trim()));
         string[] expected =
-            ["roles = [sentinel]", "port = 26380  # ", "data-dir = \"/data/26380\"  # ", "quorum = 1  # ", "down-after = 2000ms  # ", "password = 123456  # ", "file = \"/data/26380/sentinel.log\""];
+            ["roles = [sentinel]", "port = 26380  # ", "data-dir = \"/data/26380\"  # ", "quorum = 1  # ", "down-after = 2000ms  # ", "password = 123456  # ",
+                "file = \"/data/26380/sentinel.log\""];
         Assert.All(expected, setting => Assert.Contains(setting, text));
     }
 
@@ -87,7 +88,8 @@ public sealed class ImportCommandTests : IDisposable
     [InlineData("replicaof db1 0", "replicaof = \"db1:0\"")]
     [InlineData("cluster-enabled yes", "config-file = \"nodes.conf\"")]
     [InlineData("user a.b on nopass +get ~*", "\"a.b\" {")]
-    [InlineData("loadmodule ./modules/redisjson/rejson.so\nloadmodule /lib/modules//redisbloom.so\nloadmodule libjson.so\nloadmodule /lib/redisearch.so\nport 6385", "port = 6385")]
+    [InlineData("loadmodule ./modules/redisjson/rejson.so\nloadmodule /lib/modules//redisbloom.so\nloadmodule libjson.so\nloadmodule /lib/redisearch.so\n"
+        + "port 6385", "port = 6385")]
     [InlineData("loadmodule redisbloom.so ERROR_RATE 0.001 initial_size 400", "bf-initial-size = 400")]
     public void A_rare_directive_is_imported(string line, string expected)
     {

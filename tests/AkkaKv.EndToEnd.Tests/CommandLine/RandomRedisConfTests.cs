@@ -4,8 +4,8 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
 /// <summary>
-/// Random files and options, given to redis-server and to our executable: both refuse them in the same words, or both serve with the same parameters and users. REDIS_CONF_SEEDS says
-/// how many; a seed is the same file everywhere.
+/// Random files and options, given to redis-server and to our executable: both refuse them in the same words, or both serve with the same parameters and users.
+/// REDIS_CONF_SEEDS says how many; a seed is the same file everywhere.
 /// </summary>
 public sealed class RandomRedisConfTests : IDisposable
 {
@@ -14,7 +14,8 @@ public sealed class RandomRedisConfTests : IDisposable
     private readonly TestDirectory _directory = new();
 
     public static TheoryData<int> Seeds =>
-        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("REDIS_CONF_SEEDS"), NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : 15)];
+        [.. Enumerable.Range(1,
+            int.TryParse(Environment.GetEnvironmentVariable("REDIS_CONF_SEEDS"), NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : 15)];
 
     public void Dispose() => _directory.Dispose();
 
@@ -26,8 +27,10 @@ public sealed class RandomRedisConfTests : IDisposable
         StartOutcome theirs = await StartAsync(drawn, "theirs", arguments => TestProcess.Start("redis-server", arguments));
         StartOutcome ours = await StartAsync(drawn, "ours", arguments => TestProcess.AkkaKv(["redis-server", .. arguments]));
         // After an include, each save line in Redis 7.0 replaces the earlier save points.
-        string[] differences = [.. RedisSideBySide.Differences(theirs, ours).Where(difference => !drawn.Includes || !difference.StartsWith("save: ", StringComparison.Ordinal))];
-        Assert.True(differences.Length == 0, $"Seed {seed}:\n{string.Join('\n', differences)}\n--- the file:\n{string.Join('\n', drawn.Lines)}\n--- the options: {string.Join(" | ", drawn.Options)}");
+        string[] differences =
+            [.. RedisSideBySide.Differences(theirs, ours).Where(difference => !drawn.Includes || !difference.StartsWith("save: ", StringComparison.Ordinal))];
+        Assert.True(differences.Length == 0, $"Seed {seed}:\n{string.Join('\n', differences)}\n--- the file:\n{string.Join('\n', drawn.Lines)}\n--- the "
+            + $"options: {string.Join(" | ", drawn.Options)}");
     }
 
     private Task<StartOutcome> StartAsync(RandomRedisConf drawn, string name, Func<string[], TestProcess> start)

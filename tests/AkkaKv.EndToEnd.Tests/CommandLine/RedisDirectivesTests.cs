@@ -5,7 +5,9 @@ using AkkaKv.Server.RedisConf;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>Gives every redis.conf parameter many values. AkkaKv must accept those that redis-server 7.0 accepts, and reject the others with the same message.</summary>
+/// <summary>
+/// Gives every redis.conf parameter many values. AkkaKv must accept those that redis-server 7.0 accepts, and reject the others with the same message.
+/// </summary>
 public sealed class RedisDirectivesTests : IDisposable
 {
     /// <summary>An invalid last line. A server that fails on it has accepted the line before.</summary>
@@ -27,16 +29,26 @@ public sealed class RedisDirectivesTests : IDisposable
     /// <summary>Lines that are more than a parameter with a value, or have an unusual spelling.</summary>
     private static readonly string[] Special =
     [
-        "save \"900 1\"", "save \"900\"", "save", "save 5 1 # c", "save 5 1x", "client-output-buffer-limit \"normal 0 0 0\"", "client-output-buffer-limit", "client-output-buffer-limit normal 0 0 -1",
-        "latency-tracking-info-percentiles \"50 99\"", "latency-tracking-info-percentiles", "latency-tracking-info-percentiles nan", "oom-score-adj-values \"0 1 2\"",
-        "oom-score-adj-values a b c", "shutdown-on-sigint \"nosave now\"", "shutdown-on-sigint nosave now", "shutdown-on-sigint nosave save", "shutdown-on-sigint default now", "shutdown-on-sigint",
-        "watchdog-period 5", "rdb-key-save-delay 1", "key-load-delay 1", "use-exit-on-panic yes", "loading-process-events-interval-bytes 5000", "list-max-ziplist-entries 5", "list-max-ziplist-value 5",
-        "list-max-ziplist-entries", "lua-replicate-commands yes", "lua-replicate-commands", "lua-replicate-commands 1 2", "replicaof", "replicaof a", "replicaof no one x", "replicaof a \" 5\"",
-        "user", "include", "include a b", "loadmodule", "a.b", "rename-command", "rename-command GET", "rename-command GET GET", "rename-command GET SET", "rename-command NOSUCH x", "rename-command GET \"\"\nrename-command GET x",
-        "rename-command GET x\nrename-command x y", "\"\" 1", "\"\"", "sentinel", "sentinel x", "dir", "notify-keyspace-events K E", "proc-title-template \"{title\"", "proc-title-template {title}", "proc-title-template {{title}",
-        "proc-title-template \"{title} {tls-port} {unixsocket} {config-file} {port}\"", "proc-title-template {port}{", "cluster-announce-hostname a.b-c", "cluster-announce-hostname a_b", "unixsocketperm 0770", "unixsocketperm 1000", "unixsocketperm 8",
-        "timeout \"5 \"", "timeout 05", "timeout +5", "timeout -0", "maxmemory \" 5\"", "maxmemory 1.5gb", "maxmemory 1tb", "maxmemory 5B", "maxmemory 1Gb", "maxmemory-clients 101%", "maxmemory-clients %",
-        "maxmemory-clients 05%", "maxmemory-clients 0%", "port \"\"", "bind", "bind \"\"", "syslog-facility daemon", "syslog-facility LOCAL3", "hz 501", "loglevel verbose", "dbfilename a/b",
+        "save \"900 1\"", "save \"900\"", "save", "save 5 1 # c", "save 5 1x", "client-output-buffer-limit \"normal 0 0 0\"", "client-output-buffer-limit",
+        "client-output-buffer-limit normal 0 0 -1",
+        "latency-tracking-info-percentiles \"50 99\"", "latency-tracking-info-percentiles", "latency-tracking-info-percentiles nan",
+        "oom-score-adj-values \"0 1 2\"",
+        "oom-score-adj-values a b c", "shutdown-on-sigint \"nosave now\"", "shutdown-on-sigint nosave now", "shutdown-on-sigint nosave save",
+        "shutdown-on-sigint default now", "shutdown-on-sigint",
+        "watchdog-period 5", "rdb-key-save-delay 1", "key-load-delay 1", "use-exit-on-panic yes", "loading-process-events-interval-bytes 5000",
+        "list-max-ziplist-entries 5", "list-max-ziplist-value 5",
+        "list-max-ziplist-entries", "lua-replicate-commands yes", "lua-replicate-commands", "lua-replicate-commands 1 2", "replicaof", "replicaof a",
+        "replicaof no one x", "replicaof a \" 5\"",
+        "user", "include", "include a b", "loadmodule", "a.b", "rename-command", "rename-command GET", "rename-command GET GET", "rename-command GET SET",
+        "rename-command NOSUCH x", "rename-command GET \"\"\nrename-command GET x",
+        "rename-command GET x\nrename-command x y", "\"\" 1", "\"\"", "sentinel", "sentinel x", "dir", "notify-keyspace-events K E",
+        "proc-title-template \"{title\"", "proc-title-template {title}", "proc-title-template {{title}",
+        "proc-title-template \"{title} {tls-port} {unixsocket} {config-file} {port}\"", "proc-title-template {port}{", "cluster-announce-hostname a.b-c",
+        "cluster-announce-hostname a_b", "unixsocketperm 0770", "unixsocketperm 1000", "unixsocketperm 8",
+        "timeout \"5 \"", "timeout 05", "timeout +5", "timeout -0", "maxmemory \" 5\"", "maxmemory 1.5gb", "maxmemory 1tb", "maxmemory 5B", "maxmemory 1Gb",
+        "maxmemory-clients 101%", "maxmemory-clients %",
+        "maxmemory-clients 05%", "maxmemory-clients 0%", "port \"\"", "bind", "bind \"\"", "syslog-facility daemon", "syslog-facility LOCAL3", "hz 501",
+        "loglevel verbose", "dbfilename a/b",
     ];
 
     private readonly TestDirectory _directory = new();
@@ -48,7 +60,8 @@ public sealed class RedisDirectivesTests : IDisposable
     public async Task A_parameter_takes_the_values_that_it_takes_in_redis_server()
     {
         var differences = new List<string>();
-        var lines = Redis70Parameters.All.Where(parameter => !Own.Contains(parameter.Name)).SelectMany(parameter => DirectiveValues.Usual.Select(value => $"{parameter.Name} {value}")).Where(line => !Odd.Contains(line)).Concat(Special);
+        var lines = Redis70Parameters.All.Where(parameter => !Own.Contains(parameter.Name))
+            .SelectMany(parameter => DirectiveValues.Usual.Select(value => $"{parameter.Name} {value}")).Where(line => !Odd.Contains(line)).Concat(Special);
         var files = lines.Select((line, number) => (Line: line, Path: _directory.Write($"{number}.conf", $"{line}\n{Stop}\n"))).ToList();
 
         // A shell starts thousands of processes in a fraction of the time that .NET needs.

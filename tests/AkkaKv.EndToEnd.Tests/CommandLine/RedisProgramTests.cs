@@ -15,10 +15,14 @@ public sealed class RedisProgramTests : IDisposable
     {
         string[] lines =
         [
-            "port 6379 # the usual one", "port abc", "port 70000", "maxmemory 100 mb", "maxmemory-policy foo", "requirepass", "requirepass \"a", "appendonly maybe", "save 1", "save 0 1",
-            "replicaof a b", "replicaof a 1 2", "slaveof 1.2.3.4 70000", "user", "user x on\nuser x off", "foo bar", "rename-command GET", "sentinel monitor a b 1 1", "dir /nowhere/x",
-            "databases 0", "tcp-keepalive 1s", "hz", "timeout -1", "list-max-listpack-size x", "client-output-buffer-limit normal 1", "enable-debug-command maybe", "repl-timeout 0",
-            "port 0", "timeout x\n'hz' '10", "timeout x\ninclude missing.conf", "rename-command GET a\nrename-command GET b", "rename-command GET SET", "proc-title-template {x}",
+            "port 6379 # the usual one", "port abc", "port 70000", "maxmemory 100 mb", "maxmemory-policy foo", "requirepass", "requirepass \"a",
+            "appendonly maybe", "save 1", "save 0 1",
+            "replicaof a b", "replicaof a 1 2", "slaveof 1.2.3.4 70000", "user", "user x on\nuser x off", "foo bar", "rename-command GET",
+            "sentinel monitor a b 1 1", "dir /nowhere/x",
+            "databases 0", "tcp-keepalive 1s", "hz", "timeout -1", "list-max-listpack-size x", "client-output-buffer-limit normal 1",
+            "enable-debug-command maybe", "repl-timeout 0",
+            "port 0", "timeout x\n'hz' '10", "timeout x\ninclude missing.conf", "rename-command GET a\nrename-command GET b", "rename-command GET SET",
+            "proc-title-template {x}",
         ];
         foreach (string line in lines)
         {
@@ -114,7 +118,8 @@ public sealed class RedisProgramTests : IDisposable
         File.SetUnixFileMode(file, mode);
         using (TestProcess.AkkaKv("redis-server", file, "--dir", _directory.FullName))
         {
-            await Eventually.TrueAsync("it serves", async () => (await RespConnection.OnceAsync(port, "CONFIG", "SET", "maxmemory", "6mb", "hz", "20", "activedefrag", "yes", "repl-diskless-sync-delay", "0")).Text == "OK");
+            await Eventually.TrueAsync("it serves", async () => (await RespConnection.OnceAsync(port, "CONFIG", "SET", "maxmemory", "6mb", "hz", "20",
+                "activedefrag", "yes", "repl-diskless-sync-delay", "0")).Text == "OK");
             Assert.Equal("OK", (await RespConnection.OnceAsync(port, "CONFIG", "REWRITE")).Text);
         }
 
@@ -128,15 +133,18 @@ public sealed class RedisProgramTests : IDisposable
         Assert.DoesNotContain("enable-debug-command no", lines);
         Assert.Equal(mode, File.GetUnixFileMode(file));
         using TestProcess again = TestProcess.AkkaKv("redis-server", file);
-        await Eventually.TrueAsync("it serves with what was kept", async () => (await RespConnection.OnceAsync(port, "CONFIG", "GET", "hz")).Items is [_, { Text: "20" }]);
+        await Eventually.TrueAsync(
+            "it serves with what was kept", async () => (await RespConnection.OnceAsync(port, "CONFIG", "GET", "hz")).Items is [_, { Text: "20" }]);
     }
 
     [Fact]
     public async Task Obsolete_directives_without_effect_are_accepted()
     {
-        string[] shown = ["loglevel verbose", "tcp-backlog 0", "unixsocketperm 700", "rdbchecksum no", "tls-cert-file /gone/redis.crt", "tls-ca-cert-file /gone/ca.crt", "tls-ciphers HIGH:!aNULL", "tls-protocols TLSv1.1"];
+        string[] shown = ["loglevel verbose", "tcp-backlog 0", "unixsocketperm 700", "rdbchecksum no", "tls-cert-file /gone/redis.crt",
+            "tls-ca-cert-file /gone/ca.crt", "tls-ciphers HIGH:!aNULL", "tls-protocols TLSv1.1"];
         int port = FreePorts.One();
-        using TestProcess node = await StartServingAsync(string.Join('\n', (string[])[.. shown, "list-max-ziplist-entries 512", "list-max-ziplist-value 64", "lua-replicate-commands yes"]), port);
+        using TestProcess node = await StartServingAsync(
+            string.Join('\n', (string[])[.. shown, "list-max-ziplist-entries 512", "list-max-ziplist-value 64", "lua-replicate-commands yes"]), port);
         foreach (string line in shown)
         {
             Assert.Equal(line.Split(' '), (await RespConnection.OnceAsync(port, "CONFIG", "GET", line.Split(' ')[0])).Items.Select(item => item.Text));
@@ -172,7 +180,8 @@ public sealed class RedisProgramTests : IDisposable
     {
         using DataNode master = await DataNode.StartAsync();
         using TestProcess replica = await StartServingAsync($"replicaof 127.0.0.1 {master.Port}\nreplica-read-only no\nbind-source-addr 127.0.0.2");
-        await Eventually.TrueAsync("the master sees that address", async () => (await RespConnection.InfoAsync(master.Port, "replication", "slave0"))?.StartsWith("ip=127.0.0.2,", StringComparison.Ordinal) == true);
+        await Eventually.TrueAsync("the master sees that address",
+            async () => (await RespConnection.InfoAsync(master.Port, "replication", "slave0"))?.StartsWith("ip=127.0.0.2,", StringComparison.Ordinal) == true);
     }
 
     [Fact]
@@ -182,7 +191,8 @@ public sealed class RedisProgramTests : IDisposable
         using TestProcess node = TestProcess.AkkaKv("redis-server", "-", "--bind", "127.0.0.1", "--save", "--dir", _directory.FullName);
         await node.Input.WriteAsync($"port {port}\nmaxmemory 5mb\n");
         node.Input.Close();
-        await Eventually.TrueAsync("it serves", async () => (await RespConnection.OnceAsync(port, "CONFIG", "GET", "maxmemory")).Items is [_, { Text: "5242880" }]);
+        await Eventually.TrueAsync(
+            "it serves", async () => (await RespConnection.OnceAsync(port, "CONFIG", "GET", "maxmemory")).Items is [_, { Text: "5242880" }]);
         Assert.Equal("", (await RespConnection.OnceAsync(port, "CONFIG", "GET", "save")).Items[1].Text);
     }
 
@@ -202,7 +212,8 @@ public sealed class RedisProgramTests : IDisposable
     private async Task<TestProcess> StartServingAsync(string lines, int port = 0)
     {
         port = port == 0 ? FreePorts.One() : port;
-        TestProcess node = TestProcess.AkkaKv("redis-server", _directory.Write("redis.conf", $"bind 127.0.0.1\nport {port}\ndir {_directory.FullName}\n{lines}\n"));
+        TestProcess node = TestProcess.AkkaKv(
+            "redis-server", _directory.Write("redis.conf", $"bind 127.0.0.1\nport {port}\ndir {_directory.FullName}\n{lines}\n"));
         await Eventually.TrueAsync("it serves", async () => (await RespConnection.OnceAsync(port, "SET", "a", "1")).Text == "OK");
         return node;
     }

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>Follows a typical Redis Sentinel tutorial with our executable: three files for redis-server, SLAVEOF by hand, three files for redis-sentinel, then the master stops and returns. No AkkaKv setting is used.</summary>
+/// <summary>
+/// Follows a typical Redis Sentinel tutorial with our executable: three files for redis-server, SLAVEOF by hand, three files for redis-sentinel, then the
+/// master stops and returns. No AkkaKv setting is used.
+/// </summary>
 public sealed class RedisSetUpTests : IDisposable
 {
     private readonly TestDirectory _directory = new();
@@ -54,7 +57,8 @@ public sealed class RedisSetUpTests : IDisposable
         foreach (int port in sentinels)
         {
             await Eventually.TrueAsync(
-                $"sentinel {port} knows the others", async () => (await RespConnection.OnceAsync(port, "SENTINEL", "CKQUORUM", "mymaster")).Text.StartsWith("OK 3 usable", StringComparison.Ordinal));
+                $"sentinel {port} knows the others", async () =>
+                    (await RespConnection.OnceAsync(port, "SENTINEL", "CKQUORUM", "mymaster")).Text.StartsWith("OK 3 usable", StringComparison.Ordinal));
         }
 
         await Assert.ThrowsAsync<EndOfStreamException>(() => RespConnection.OnceAsync(servers[0], "SHUTDOWN"));
@@ -81,7 +85,8 @@ public sealed class RedisSetUpTests : IDisposable
 
         StartServer(servers[0]);
         await Eventually.TrueAsync("the old master is a replica that has what was written", async () =>
-            await RespConnection.InfoAsync(servers[0], "replication", "role") == "slave" && (await RespConnection.OnceAsync(servers[0], "GET", "name")).Text == "new");
+            await RespConnection.InfoAsync(servers[0], "replication", "role") == "slave"
+                && (await RespConnection.OnceAsync(servers[0], "GET", "name")).Text == "new");
     }
 
     /// <summary>The file of a sentinel, once it names that master.</summary>

@@ -22,7 +22,8 @@ internal static class RedisSideBySide
     private static readonly HashSet<string> OwnValues =
     [
         .. ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.OneValue) || parameter.Is(SettingTraits.Secret)).Select(parameter => parameter.Name),
-        "crash-log-enabled", "crash-memcheck-enabled", "disable-thp", "replica-lazy-flush", "slave-lazy-flush", "sanitize-dump-payload", "set-proc-title", "port", "dir",
+        "crash-log-enabled", "crash-memcheck-enabled", "disable-thp", "replica-lazy-flush", "slave-lazy-flush", "sanitize-dump-payload", "set-proc-title",
+        "port", "dir",
     ];
 
     /// <summary>Starts a server, waits until it serves or has ended, and ends it.</summary>
@@ -54,7 +55,8 @@ internal static class RedisSideBySide
                     throw new InvalidDataException(reply.Text);
                 }
 
-                var parameters = new SortedDictionary<string, string>(items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text), StringComparer.Ordinal)
+                var parameters = new SortedDictionary<string, string>(
+                    items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text), StringComparer.Ordinal)
                 {
                     [Users] = string.Join('\n', (await client.CallAsync("ACL", "LIST")).Items.Select(user => user.Text).Order(StringComparer.Ordinal)),
                 };
@@ -87,17 +89,21 @@ internal static class RedisSideBySide
             .Select(name => $"{name}: '{ours.Parameters.GetValueOrDefault(name)}' instead of '{theirs.Parameters.GetValueOrDefault(name)}'");
     }
 
-    /// <summary>Whether our error output has redis-server's message. Our added explanations, omitted secrets, and log lines with a process id and time are ignored.</summary>
+    /// <summary>
+    /// Whether our error output has redis-server's message. Our added explanations, omitted secrets, and log lines with a process id and time are ignored.
+    /// </summary>
     public static bool SaysTheSame(string theirs, string ours)
     {
         string[] expected = Words(theirs);
         string[] found = Words(ours);
-        return found.Length >= expected.Length && expected.Zip(found).All(pair => pair.First == pair.Second || (pair.First.StartsWith(">>> '", StringComparison.Ordinal) && pair.Second.EndsWith(" ********'", StringComparison.Ordinal)));
+        return found.Length >= expected.Length && expected.Zip(found).All(pair => pair.First == pair.Second
+            || (pair.First.StartsWith(">>> '", StringComparison.Ordinal) && pair.Second.EndsWith(" ********'", StringComparison.Ordinal)));
     }
 
     /// <summary>Omits the word that Redis quotes for an invalid user line: it is not the invalid word, and may be the password.</summary>
     private static string[] Words(string text) =>
-        [.. text.Split('\n').Where(line => line.Length > 0 && !char.IsAsciiDigit(line[0])).Select(line => Regex.Replace(line, "^(Error in user declaration) '.*?'", "$1"))];
+        [.. text.Split('\n').Where(line => line.Length > 0 && !char.IsAsciiDigit(line[0]))
+            .Select(line => Regex.Replace(line, "^(Error in user declaration) '.*?'", "$1"))];
 
     private static string Show(StartOutcome outcome) => outcome.Code is { } code ? $"{code}: {outcome.Said}" : "a server that serves";
 }

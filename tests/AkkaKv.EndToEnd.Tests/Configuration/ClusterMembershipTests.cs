@@ -7,7 +7,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
-/// <summary>The file in which a node records a cluster created by redis-cli, and the settings derived from it. The files here have format 1, which every later version must read.</summary>
+/// <summary>
+/// The file in which a node records a cluster created by redis-cli, and the settings derived from it. The files here have format 1, which every later version
+/// must read.
+/// </summary>
 [Trait(Suites.Name, Suites.Core)]
 public sealed class ClusterMembershipTests : IDisposable
 {
@@ -42,7 +45,8 @@ public sealed class ClusterMembershipTests : IDisposable
         NodeSettings settings = Load(out string problem)!;
         Assert.Equal("", problem);
         Assert.Equal(RoleSet.Data | RoleSet.Sentinel, settings.Roles);
-        Assert.Equal(("10.0.0.1-7000", 27000, 17000, "0123456789abcdef"), (settings.Name, settings.Sentinel.Port, settings.Cluster.Port, settings.Cluster.Secret.Current));
+        Assert.Equal(("10.0.0.1-7000", 27000, 17000, "0123456789abcdef"),
+            (settings.Name, settings.Sentinel.Port, settings.Cluster.Port, settings.Cluster.Secret.Current));
         Assert.Equal(["10.0.0.1-7000", "10.0.0.2-7000", "10.0.0.3-7000"], settings.Sentinel.Voters);
         Assert.Equal("10.0.0.2:17000", settings.Cluster.Seeds[1].ToString());
         Assert.Equal(new AutoShardSettings(2, TimeSpan.Zero), settings.AutoShards);
@@ -54,7 +58,8 @@ public sealed class ClusterMembershipTests : IDisposable
     }
 
     [Theory]
-    [InlineData("07c37df 127.0.0.1:30004@31004 slave e7d1eec 0 1426238317239 4 connected\nvars currentEpoch 6 lastVoteEpoch 0\n", "belongs to a node of a Redis Cluster")]
+    [InlineData("07c37df 127.0.0.1:30004@31004 slave e7d1eec 0 1426238317239 4 connected\nvars currentEpoch 6 lastVoteEpoch 0\n",
+        "belongs to a node of a Redis Cluster")]
     [InlineData("{", "is damaged")]
     [InlineData("{\"format\":\"1\"}", "is damaged")]
     [InlineData("{\"format\":\"2\"}", "was written by another version")]

@@ -66,9 +66,11 @@ public sealed class ConfigurationLoaderTests : IDisposable
 
         Directory.CreateDirectory(spare.StateDirectory);
         var assignment = new ShardAssignmentFile(SystemDisk.Instance, spare.StateDirectory);
-        assignment.Change(new DeclaredShard("shard7", [new HostPort("10.0.0.1", 6379), new HostPort("127.0.0.1", 6379), new HostPort("10.0.0.3", 6379)]), spare.Values);
+        assignment.Change(
+            new DeclaredShard("shard7", [new HostPort("10.0.0.1", 6379), new HostPort("127.0.0.1", 6379), new HostPort("10.0.0.3", 6379)]), spare.Values);
         NodeSettings placed = Valid(Load([file]));
-        Assert.True(placed is { IsSpare: false, Replication: { MasterName: "shard7", Quorum.Nodes.Count: 3, ReplicaOf: { Host: "10.0.0.1" } } } && placed.Get(Setting.AppendOnly));
+        Assert.True(placed is { IsSpare: false, Replication: { MasterName: "shard7", Quorum.Nodes.Count: 3, ReplicaOf: { Host: "10.0.0.1" } } }
+            && placed.Get(Setting.AppendOnly));
 
         // Without the assignment the node's files are stale, and are never served again.
         string data = Path.Combine(spare.StateDirectory, "dump.rdb");
@@ -162,15 +164,19 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("akkakv.name = \"a/b\"", "FILE:1: akkakv.name: expected letters, digits, . - and _, found 'a/b'")]
     [InlineData("akkakv {\n  gateway {\n", "FILE:2:")]
     [InlineData("akkakv.cluster.name = \"_mine\"", "FILE:1: akkakv.cluster.name: expected letters, digits and hyphens, the first one no hyphen, found '_mine'")]
-    [InlineData("akkakv.cluster.name = my_cluster", "FILE:1: akkakv.cluster.name: expected letters, digits and hyphens, the first one no hyphen, found 'my_cluster'")]
+    [InlineData(
+        "akkakv.cluster.name = my_cluster", "FILE:1: akkakv.cluster.name: expected letters, digits and hyphens, the first one no hyphen, found 'my_cluster'")]
     [InlineData("akkakv.cluster.port = 7021", "akkakv.cluster.secret: expected at least 8 characters, because akkakv.cluster.port is set")]
     [InlineData("akkakv.sentinel.id = mine", "FILE:1: akkakv.sentinel.id: expected 40 hexadecimal digits, or nothing, found 'mine'")]
     [InlineData("akkakv.sentinel.masters.m { host = db1, known-sentinels = [\"db1 26379\"] }",
         "FILE:1: akkakv.sentinel.masters.m.known-sentinels: expected a list of \"ID HOST PORT\" with ids of 40 hexadecimal digits, found the item 'db1 26379'")]
-    [InlineData("akkakv.sentinel.masters.m { host = db1, known-replicas = [db2] }", "FILE:1: akkakv.sentinel.masters.m.known-replicas: expected a list of \"HOST PORT\"")]
+    [InlineData("akkakv.sentinel.masters.m { host = db1, known-replicas = [db2] }",
+        "FILE:1: akkakv.sentinel.masters.m.known-replicas: expected a list of \"HOST PORT\"")]
     [InlineData("akkakv.replication.quorum.nodes = [\"a:1\", \"b:1\", \"c:1\"]",
-        "FILE:1: akkakv.replication.quorum.nodes: expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing a master cannot know whether it was replaced")]
-    [InlineData("akkakv { cluster { port = 7021, secret = 12345678 }, replication.quorum.nodes = [\"a:1\", \"b:1\", \"c:1\"] }", "FILE:1: akkakv.replication.quorum.nodes: expected a list that has this data node in it, ")]
+        "FILE:1: akkakv.replication.quorum.nodes: expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing a master cannot know "
+            + "whether it was replaced")]
+    [InlineData("akkakv { cluster { port = 7021, secret = 12345678 }, replication.quorum.nodes = [\"a:1\", \"b:1\", \"c:1\"] }",
+        "FILE:1: akkakv.replication.quorum.nodes: expected a list that has this data node in it, ")]
     [InlineData("akkakv { cluster { port = 7021, secret = 12345678 }, gateway.announce-host = a, replication.quorum.nodes = [\"a:6379\", \"b:1\"] }",
         "FILE:1: akkakv.replication.quorum.nodes: expected at least 3 data nodes, found 2: with two, everything stops while one is away")]
     [InlineData("akkakv.roles = [gateway]", "akkakv.router.sentinels: expected at least one host:port, because this process has the role router")]
@@ -312,7 +318,8 @@ public sealed class ConfigurationLoaderTests : IDisposable
 
     [Theory]
     [InlineData("shards = [\"127.0.0.1:1\"]", "akkakv.shards: expected this data node in one of them, 127.0.0.1:6379")]
-    [InlineData("shards = [\"127.0.0.1:6379 127.0.0.1\"]", "akkakv.shards: expected host:port of each data node once, with blanks between those of a shard, found '127.0.0.1'")]
+    [InlineData("shards = [\"127.0.0.1:6379 127.0.0.1\"]",
+        "akkakv.shards: expected host:port of each data node once, with blanks between those of a shard, found '127.0.0.1'")]
     [InlineData("shards = [\"127.0.0.1:6379\", \"127.0.0.1:6379\"]", "akkakv.shards: expected host:port of each data node once")]
     [InlineData("replication.quorum.nodes = [\"*\"]", "akkakv.replication.quorum.nodes: expected a list of host:port, because akkakv.shards is empty")]
     public void Invalid_shards_are_reported(string hocon, string expected)
@@ -323,7 +330,8 @@ public sealed class ConfigurationLoaderTests : IDisposable
 
     [Fact]
     public void Shards_need_a_cluster() =>
-        Assert.Contains("akkakv.shards: expected nothing, because without akkakv.cluster.port", string.Join('\n', Load(sets: ["akkakv.shards=127.0.0.1:6379,127.0.0.1:6380"]).Problems), StringComparison.Ordinal);
+        Assert.Contains("akkakv.shards: expected nothing, because without akkakv.cluster.port",
+            string.Join('\n', Load(sets: ["akkakv.shards=127.0.0.1:6379,127.0.0.1:6380"]).Problems), StringComparison.Ordinal);
 
     [Fact]
     public void A_name_with_dots_is_quoted_and_is_one_name_everywhere()
@@ -374,7 +382,8 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [Fact]
     public void User_defined_values_can_be_substituted()
     {
-        string file = Write("node.conf", "define.password = geheim\nakkakv { gateway.password = ${define.password}, replication.master-password = ${define.password} }");
+        string file = Write(
+            "node.conf", "define.password = geheim\nakkakv { gateway.password = ${define.password}, replication.master-password = ${define.password} }");
         Assert.Equal("geheim", Valid(Load([file])).Get(Setting.MasterPassword));
     }
 

@@ -39,7 +39,8 @@ public sealed class ContainerSettingsTests : IDisposable
     [InlineData("0.7%")]
     [InlineData("101%")]
     [InlineData("%")]
-    public void A_percentage_out_of_range_is_an_error(string text) => Assert.Contains("from 1% to 100%", Assert.Single(Load("AKKAKV_KEYSPACE_MAX_MEMORY", text).Problems));
+    public void A_percentage_out_of_range_is_an_error(string text) =>
+        Assert.Contains("from 1% to 100%", Assert.Single(Load("AKKAKV_KEYSPACE_MAX_MEMORY", text).Problems));
 
     [Fact]
     public async Task A_rewritten_redis_conf_freezes_neither_a_percentage_nor_a_secret_file_and_a_lost_file_shows_in_the_metrics()

@@ -22,7 +22,8 @@ public sealed class ListenSettingsTests : IDisposable
     [InlineData("10.0.0.11", "10.0.0.11")]
     public void Several_addresses_are_a_text_or_a_list_and_the_first_one_is_announced(string hocon, string shown)
     {
-        var settings = Valid($"akkakv {{ roles = [data, sentinel, gateway], router.sentinels = [\"a:1\"], gateway.host = {hocon}, sentinel.host = {hocon}, router.host = {hocon} }}");
+        var settings = Valid($"akkakv {{ roles = [data, sentinel, gateway], router.sentinels = [\"a:1\"], gateway.host = {hocon}, sentinel.host = {hocon}, "
+            + $"router.host = {hocon} }}");
         Assert.Equal(("10.0.0.11", "10.0.0.11", "10.0.0.11"), (settings.Gateway.ReachableHost, settings.Sentinel.ReachableHost, settings.Router.ReachableHost));
         Assert.Equal("10.0.0.11-6379", settings.Name);
         Assert.Equal(shown, Shown(settings, "bind"));
@@ -46,14 +47,17 @@ public sealed class ListenSettingsTests : IDisposable
     [InlineData("gateway.host = \"127.0.0.1 - ::1\"", "akkakv.gateway.host: expected an address to listen on, or several, found '127.0.0.1 - ::1'")]
     [InlineData("gateway.unix-socket-permissions = 778", "akkakv.gateway.unix-socket-permissions: expected octal permissions such as 770, found '778'")]
     [InlineData("gateway.unix-socket-permissions = 7770", "akkakv.gateway.unix-socket-permissions: expected octal permissions such as 770, found '7770'")]
-    [InlineData("gateway { unix-socket = a.sock, port = 0 }, cluster { port = 7021, secret = 12345678 }", "akkakv.gateway.port: expected a port, because akkakv.cluster.port is set")]
-    [InlineData("gateway.host = \"* -::*\", cluster { port = 7021, secret = 12345678 }", "akkakv.gateway.announce-host: expected the address that others connect to")]
+    [InlineData("gateway { unix-socket = a.sock, port = 0 }, cluster { port = 7021, secret = 12345678 }",
+        "akkakv.gateway.port: expected a port, because akkakv.cluster.port is set")]
+    [InlineData(
+        "gateway.host = \"* -::*\", cluster { port = 7021, secret = 12345678 }", "akkakv.gateway.announce-host: expected the address that others connect to")]
     public void Invalid_settings_are_reported(string hocon, string expected) =>
         Assert.Contains(expected, Assert.Single(Load($"akkakv {{ {hocon} }}").Problems));
 
     private static string Shown(NodeSettings settings, string parameter) => ConfigTable.Find(parameter)!.Show(EngineConfiguration.Of(settings));
 
-    private LoadedConfiguration Load(string hocon) => ConfigurationLoader.Load(SystemDisk.Instance, [_directory.Write("node.conf", hocon)], [], new Hashtable());
+    private LoadedConfiguration Load(string hocon) =>
+        ConfigurationLoader.Load(SystemDisk.Instance, [_directory.Write("node.conf", hocon)], [], new Hashtable());
 
     private NodeSettings Valid(string hocon)
     {

@@ -49,7 +49,8 @@ public sealed class NewerParametersTests : IDisposable
     }
 
     [Fact]
-    public void A_node_with_only_an_RDMA_port_does_not_start() => Assert.Contains("not listen anywhere", Assert.Single(Translate("port 0\nrdma-port 6379").Errors).Message);
+    public void A_node_with_only_an_RDMA_port_does_not_start() =>
+        Assert.Contains("not listen anywhere", Assert.Single(Translate("port 0\nrdma-port 6379").Errors).Message);
 
     [Fact]
     public void Values_with_a_meaning_are_obeyed_and_the_others_are_named_once()
@@ -95,7 +96,8 @@ public sealed class NewerParametersTests : IDisposable
     public async Task A_node_logs_nothing_at_that_level_and_names_a_parameter_without_effect_once()
     {
         int port = FreePorts.One();
-        using TestProcess node = TestProcess.AkkaKv("valkey-server", "--port", $"{port}", "--bind", "127.0.0.1", "--dir", _directory.FullName, "--loglevel", "nothing");
+        using TestProcess node = TestProcess.AkkaKv(
+            "valkey-server", "--port", $"{port}", "--bind", "127.0.0.1", "--dir", _directory.FullName, "--loglevel", "nothing");
         await Eventually.TrueAsync("it serves", async () => (await RespConnection.OnceAsync(port, "CONFIG", "GET", "loglevel")).Items[1].Text == "nothing");
         using RespConnection client = await RespConnection.OpenAsync(port);
         await LogAsync("first");
@@ -114,7 +116,8 @@ public sealed class NewerParametersTests : IDisposable
         Task LogAsync(string text) => client.CallAsync("EVAL", "redis.log(redis.LOG_WARNING, ARGV[1])", "0", text);
     }
 
-    private static LoadedConfiguration Load(TranslatedSettings translated) => ConfigurationLoader.Load(SystemDisk.Instance, translated.Defaults, translated.Layer, new Hashtable());
+    private static LoadedConfiguration Load(TranslatedSettings translated) =>
+        ConfigurationLoader.Load(SystemDisk.Instance, translated.Defaults, translated.Layer, new Hashtable());
 
     private TranslatedSettings Translate(string text, bool isSentinel = false) =>
         RedisConfTranslator.Translate(RedisConfReader.ReadFile(_directory.Write("redis.conf", text + "\n")), isSentinel, isForThisProcess: true);

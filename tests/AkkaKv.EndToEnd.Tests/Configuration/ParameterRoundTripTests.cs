@@ -14,9 +14,11 @@ public sealed class ParameterRoundTripTests : IDisposable
     /// <summary>Each parameter is given all of these, and is tested with those that it accepts.</summary>
     private static readonly string[] Extremes =
     [
-        "", "0", "0.5", "1", "-1", "2", "60", "99", "100", "1000", "65535", "2147483647", "-2147483648", "4294967295", "9223372036854775807", "18446744073709551615",
+        "", "0", "0.5", "1", "-1", "2", "60", "99", "100", "1000", "65535", "2147483647", "-2147483648", "4294967295", "9223372036854775807",
+        "18446744073709551615",
         "1b", "100%", "5%", "1048576", "1gb", "8388607tb", "9007199254740993",
-        "yes", "no", "always", "everysec", "optional", "debug", "verbose", "notice", "warning", "allchannels", "resetchannels", "unknown-endpoint", "CN", "uri", "off",
+        "yes", "no", "always", "everysec", "optional", "debug", "verbose", "notice", "warning", "allchannels", "resetchannels", "unknown-endpoint",
+        "CN", "uri", "off",
         "volatile-lru", "allkeys-lfu", "volatile-ttl", "allkeys-random", "allkeys-lrm", "noeviction", "nothing", "safe failover",
         "normal 9223372036854775807 9223372036854775807 2147483647 replica 1 1 1 pubsub 0 0 0",
         "9223372036854775807 9223372036854775807 1 0", "AKE", "0.0 100.0 99.999", "nosave now",
@@ -78,7 +80,8 @@ public sealed class ParameterRoundTripTests : IDisposable
         string[] others = ["requirepass", "maxclients", "tcp-keepalive", "dir", "dbfilename", "masterauth", "masteruser", "appendonly", "maxmemory-clients"];
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         var kept = new Dictionary<string, string>();
-        foreach (var parameter in ConfigTable.All.Where(parameter => parameter.IsAdjustable && !others.Contains(parameter.Name) && !parameter.Name.StartsWith("tls-", StringComparison.Ordinal)))
+        foreach (var parameter in ConfigTable.All.Where(
+            parameter => parameter.IsAdjustable && !others.Contains(parameter.Name) && !parameter.Name.StartsWith("tls-", StringComparison.Ordinal)))
         {
             var (min, max) = parameter.Type.Limits;
             if (min == long.MinValue)

@@ -28,13 +28,16 @@ public sealed class SecretSettingsTests : IDisposable
         _directory.Write("secret.previous", "the-one-before\n");
         string[] names =
         [
-            "GATEWAY_PASSWORD", "GATEWAY_USERS_APP_PASSWORD", "REPLICATION_MASTER_PASSWORD", "SENTINEL_PASSWORD", "SENTINEL_USERS_APP_PASSWORD", "SENTINEL_PEER_PASSWORD",
+            "GATEWAY_PASSWORD", "GATEWAY_USERS_APP_PASSWORD", "REPLICATION_MASTER_PASSWORD", "SENTINEL_PASSWORD", "SENTINEL_USERS_APP_PASSWORD",
+            "SENTINEL_PEER_PASSWORD",
             "SENTINEL_MASTER_DEFAULTS_PASSWORD", "SENTINEL_MASTERS_M_PASSWORD", "CLUSTER_SECRET",
         ];
-        var settings = Valid(Load(Sentinel + "gateway.users.app.rules = on, sentinel.users.app.rules = on", [.. names.Select(name => ($"{name}_FILE", _file))]));
+        var settings = Valid(
+            Load(Sentinel + "gateway.users.app.rules = on, sentinel.users.app.rules = on", [.. names.Select(name => ($"{name}_FILE", _file))]));
         RotatingSecret[] secrets =
         [
-            settings.Gateway.Password, settings.Gateway.UserPasswords["app"], settings.Replication.MasterPassword, settings.Sentinel.Password, settings.Sentinel.UserPasswords["app"],
+            settings.Gateway.Password, settings.Gateway.UserPasswords["app"], settings.Replication.MasterPassword, settings.Sentinel.Password,
+            settings.Sentinel.UserPasswords["app"],
             settings.Sentinel.PeerPassword, settings.Sentinel.MasterDefaults.Password, settings.Sentinel.Masters[0].Password, settings.Cluster.Secret,
         ];
         Assert.All(secrets, secret => Assert.Equal(["from-the-file", "the-one-before"], secret.Value.Accepted));
@@ -45,7 +48,8 @@ public sealed class SecretSettingsTests : IDisposable
     [Fact]
     public void A_master_follows_the_default_password_unless_it_has_its_own()
     {
-        var sentinel = Valid(Load(Sentinel + "sentinel.masters.open { host = db2, quorum = 1, password = \"\" }", ("SENTINEL_MASTER_DEFAULTS_PASSWORD_FILE", _file))).Sentinel;
+        var sentinel = Valid(Load(Sentinel + "sentinel.masters.open { host = db2, quorum = 1, password = \"\" }",
+            ("SENTINEL_MASTER_DEFAULTS_PASSWORD_FILE", _file))).Sentinel;
         Assert.Same(sentinel.MasterDefaults.Password, sentinel.Masters[0].Password);
         Assert.False(sentinel.Masters[1].Password.Value.IsSet);
     }
@@ -94,7 +98,8 @@ public sealed class SecretSettingsTests : IDisposable
     {
         Assert.Equal("from-the-file", Valid(Load("cluster.secret = literal", ("CLUSTER_SECRET_FILE", _file))).Cluster.Secret.Current);
         Assert.Equal("literal", Valid(Load("cluster.secret-file = nowhere", ("CLUSTER_SECRET", "literal"))).Cluster.Secret.Current);
-        Assert.EndsWith("because akkakv.cluster.secret is given", Assert.Single(Load("", ("CLUSTER_SECRET", "literal"), ("CLUSTER_SECRET_FILE", _file)).Problems));
+        Assert.EndsWith(
+            "because akkakv.cluster.secret is given", Assert.Single(Load("", ("CLUSTER_SECRET", "literal"), ("CLUSTER_SECRET_FILE", _file)).Problems));
     }
 
     [Fact]
@@ -154,7 +159,8 @@ public sealed class SecretSettingsTests : IDisposable
     }
 
     private LoadedConfiguration Load(string settings, params (string Name, string Value)[] variables) => ConfigurationLoader.Load(
-        SystemDisk.Instance, [_directory.Write("node.conf", $"akkakv {{ {settings}\n}}")], [], new Hashtable(variables.ToDictionary(pair => $"AKKAKV_{pair.Name}", pair => pair.Value)));
+        SystemDisk.Instance, [_directory.Write("node.conf", $"akkakv {{ {settings}\n}}")], [],
+        new Hashtable(variables.ToDictionary(pair => $"AKKAKV_{pair.Name}", pair => pair.Value)));
 
     private static NodeSettings Valid(LoadedConfiguration loaded)
     {

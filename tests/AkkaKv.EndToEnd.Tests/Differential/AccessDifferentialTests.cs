@@ -34,11 +34,14 @@ public sealed class AccessDifferentialTests
         using RealRedis valkey = new(Peer.Valkey);
         using RawConnection admin = valkey.Connect();
         using TestNode node = new(new ServerSettings { RedisVersion = Peer.Valkey.Version });
-        string[] rules = ["db=1", "db=1,0,1", "resetdbs", "DB=0 (db=1 +@all ~*)", "db=1 alldbs", "db=1 db=2", "db=" + string.Join(',', Enumerable.Range(0, 16)), "db=", "db=1,", "db=-1", "db=a"];
+        string[] rules = ["db=1", "db=1,0,1", "resetdbs", "DB=0 (db=1 +@all ~*)", "db=1 alldbs", "db=1 db=2", "db=" + string.Join(',', Enumerable.Range(0, 16)),
+            "db=", "db=1,", "db=-1", "db=a"];
         string[] requests =
         [
-            "PING", "GET a", "DBSIZE", "KEYS *", "FLUSHDB", "FLUSHALL", "PUBLISH c m", "EVAL return(1) 0", "WATCH a", "UNWATCH", "SWAPDB 0 1", "SWAPDB 1 2", "MOVE a 3", "COPY a b DB 3",
-            "SELECT 2", "SELECT 99", "SELECT x", "SELECT 0", "MULTI", "SELECT 1", "SET a 1", "EXEC", "SELECT 1", "GET a", "MOVE a 3", "MULTI", "SELECT 0", "GET a", "EXEC",
+            "PING", "GET a", "DBSIZE", "KEYS *", "FLUSHDB", "FLUSHALL", "PUBLISH c m", "EVAL return(1) 0", "WATCH a", "UNWATCH", "SWAPDB 0 1", "SWAPDB 1 2",
+            "MOVE a 3", "COPY a b DB 3",
+            "SELECT 2", "SELECT 99", "SELECT x", "SELECT 0", "MULTI", "SELECT 1", "SET a 1", "EXEC", "SELECT 1", "GET a", "MOVE a 3", "MULTI", "SELECT 0",
+            "GET a", "EXEC",
         ];
         foreach (string rule in rules)
         {
@@ -88,7 +91,8 @@ public sealed class AccessDifferentialTests
                 done.Add(step[k]);
                 string wanted = Comparable(peer, step[k], expected[k]);
                 string got = Comparable(peer, step[k], engine.Execute(step[k]));
-                Assert.True(wanted == got, $"Seed {seed}: {step[k]}\n  redis-server: {wanted}\n  akkakv:       {got}\nafter\n  {string.Join("\n  ", done.TakeLast(40))}");
+                Assert.True(wanted == got,
+                    $"Seed {seed}: {step[k]}\n  redis-server: {wanted}\n  akkakv:       {got}\nafter\n  {string.Join("\n  ", done.TakeLast(40))}");
             }
         }
     }

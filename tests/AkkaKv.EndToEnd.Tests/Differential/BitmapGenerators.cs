@@ -25,7 +25,9 @@ internal static class BitmapGenerators
         NewerOperation,
         NewerOperation,
         pool => [pool.Word("SET"), pool.Key(), pool.Binary(pool.Chance(95) ? pool.Random.Next(200) : pool.Random.Next(16_000, 40_000))],
-        pool => pool.Chance(70) ? [pool.Word("DEL"), pool.Key()] : pool.Chance(50) ? [pool.Word("EXPIRE"), pool.Key(), pool.Seconds()] : [pool.Word("RPUSH"), pool.Key(), pool.Value()],
+        pool => pool.Chance(70) ? [pool.Word("DEL"), pool.Key()] : pool.Chance(50)
+            ? [pool.Word("EXPIRE"), pool.Key(), pool.Seconds()]
+            : [pool.Word("RPUSH"), pool.Key(), pool.Value()],
     ];
 
     /// <summary>The form that only Valkey has.</summary>

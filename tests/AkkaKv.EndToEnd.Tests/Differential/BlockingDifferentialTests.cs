@@ -7,7 +7,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Several connections block on lists, sorted sets and streams at random. Each connection's input after every command, and the final replication stream, must match a real redis-server's.</summary>
+/// <summary>
+/// Several connections block on lists, sorted sets and streams at random. Each connection's input after every command, and the final replication stream, must
+/// match a real redis-server's.
+/// </summary>
 public sealed partial class BlockingDifferentialTests
 {
     private const int StepsPerSeed = 600;
@@ -18,7 +21,8 @@ public sealed partial class BlockingDifferentialTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public void Every_connection_gets_the_same_replies_at_the_same_steps_as_from_redis_server(int seed, int respVersion) => Compare(Peer.Redis70, seed, respVersion);
+    public void Every_connection_gets_the_same_replies_at_the_same_steps_as_from_redis_server(int seed, int respVersion) =>
+        Compare(Peer.Redis70, seed, respVersion);
 
     [RequiresProgramTheory(Peer.Redis88Server)]
     [MemberData(nameof(Seeds))]
@@ -47,7 +51,8 @@ public sealed partial class BlockingDifferentialTests
 
             Assert.True(
                 expected.SequenceEqual(actual),
-                $"Seed {seed}:\n  {string.Join("\n  ", told.TakeLast(40))}\nredis-server:\n  {string.Join("\n  ", expected)}\nakkakv:\n  {string.Join("\n  ", actual)}");
+                $"Seed {seed}:\n  {string.Join("\n  ", told.TakeLast(40))}\nredis-server:\n  {string.Join("\n  ", expected)}\nakkakv:\n  "
+                    + $"{string.Join("\n  ", actual)}");
         }
 
         for (int client = 0; client < Clients; client++)

@@ -1,6 +1,9 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Generates requests of several connections on a few lists, sorted sets and streams: additions, blocking pops, transactions, and other commands that create or delete keys.</summary>
+/// <summary>
+/// Generates requests of several connections on a few lists, sorted sets and streams: additions, blocking pops, transactions, and other commands that create or
+/// delete keys.
+/// </summary>
 internal sealed class BlockingGenerator(Random random)
 {
     private int _lastId;

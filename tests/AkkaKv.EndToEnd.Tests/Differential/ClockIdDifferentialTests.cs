@@ -5,7 +5,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Streams with ids taken from the clock. The two servers' clocks differ, so each id in replies and propagated commands is replaced by its ordinal.</summary>
+/// <summary>
+/// Streams with ids taken from the clock. The two servers' clocks differ, so each id in replies and propagated commands is replaced by its ordinal.
+/// </summary>
 public sealed partial class ClockIdDifferentialTests
 {
     private const int CommandsPerSeed = 1000;

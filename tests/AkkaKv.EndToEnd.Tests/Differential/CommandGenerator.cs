@@ -45,7 +45,8 @@ internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<
     private Request Command()
     {
         List<byte[]> arguments = [.. _pool.Pick<Func<ArgumentPool, IEnumerable<byte[]>>>(commands)(_pool)];
-        if (_pool.Chance(4) && !SetGenerators.IsFragile(arguments) && !SortedSetGenerators.MustKeepOneScore(arguments) && !HyperLogLogGenerators.IsFragile(arguments))
+        if (_pool.Chance(4) && !SetGenerators.IsFragile(arguments) && !SortedSetGenerators.MustKeepOneScore(arguments)
+            && !HyperLogLogGenerators.IsFragile(arguments))
         {
             Spoil(arguments);
         }

@@ -9,7 +9,8 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 public sealed class CommandTableDifferentialTests
 {
     /// <summary>Descriptive COMMAND DOCS fields, which we word differently or omit. Clients do not depend on them.</summary>
-    private static readonly string[] Words = ["summary", "complexity", "history", "since", "group", "doc_flags", "deprecated_since", "replaced_by", "module", "subcommands"];
+    private static readonly string[] Words = ["summary", "complexity", "history", "since", "group", "doc_flags", "deprecated_since", "replaced_by", "module",
+        "subcommands"];
 
     /// <summary>The arities that newer options have changed since Redis 7.0.</summary>
     private static readonly Dictionary<string, long> NewerArities = new()
@@ -27,7 +28,8 @@ public sealed class CommandTableDifferentialTests
     /// <summary>The commands that have gained options since Redis 7.0. They must still describe every word that 7.0 describes.</summary>
     private static readonly string[] WithNewerOptions =
     [
-        "bgsave", "bitcount", "bitop", "client|kill", "client|list", "cluster|replicate", "cluster|setslot", "geosearch", "geosearchstore", "hscan", "script|debug", "set",
+        "bgsave", "bitcount", "bitop", "client|kill", "client|list", "cluster|replicate", "cluster|setslot", "geosearch", "geosearchstore", "hscan",
+        "script|debug", "set",
         "shutdown", "xadd", "xreadgroup", "xtrim", "zinter", "zinterstore", "zrank", "zrevrank", "zscan", "zunion", "zunionstore",
     ];
 
@@ -78,7 +80,8 @@ public sealed class CommandTableDifferentialTests
         Dictionary<string, string> theirs = Properties(connection.Ask("COMMAND"));
         Dictionary<string, string> ours = Properties(node.Do("COMMAND"));
         Assert.True(theirs.Count > 350, $"only {theirs.Count} commands");
-        AssertNone(theirs.Where(pair => ours.GetValueOrDefault(pair.Key) != pair.Value).Select(pair => $"{pair.Key}: {pair.Value} is {ours.GetValueOrDefault(pair.Key)} here"));
+        AssertNone(theirs.Where(pair => ours.GetValueOrDefault(pair.Key) != pair.Value)
+            .Select(pair => $"{pair.Key}: {pair.Value} is {ours.GetValueOrDefault(pair.Key)} here"));
     }
 
     [RequiresProgram("redis-server")]
@@ -91,7 +94,8 @@ public sealed class CommandTableDifferentialTests
         Dictionary<string, string> ours = Arguments(node.Do("COMMAND", "DOCS"));
         Assert.True(theirs.Count > 250, $"only {theirs.Count} commands have arguments");
         AssertNone(theirs
-            .Where(pair => ours.TryGetValue(pair.Key, out string? own) && (WithNewerOptions.Contains(pair.Key) ? Tokens(pair.Value).Except(Tokens(own)).Any() : own != pair.Value))
+            .Where(pair => ours.TryGetValue(pair.Key, out string? own)
+                && (WithNewerOptions.Contains(pair.Key) ? Tokens(pair.Value).Except(Tokens(own)).Any() : own != pair.Value))
             .Select(pair => $"{pair.Key}: {pair.Value} is {ours[pair.Key]} here"));
         Assert.Empty(theirs.Keys.Except(ours.Keys));
     }
@@ -116,7 +120,8 @@ public sealed class CommandTableDifferentialTests
     private static Dictionary<string, string> Properties(RespValue commands) =>
         CoreCommands(commands).Values.ToDictionary(
             command => command[0].Text,
-            command => string.Join(" / ", new[] { 2, 6, 7 }.Select(i => string.Join(' ', command[i].Items.Select(item => item.Text).Order(StringComparer.Ordinal)))));
+            command => string.Join(
+                " / ", new[] { 2, 6, 7 }.Select(i => string.Join(' ', command[i].Items.Select(item => item.Text).Order(StringComparer.Ordinal)))));
 
     /// <summary>The descriptions of arguments, by the commands' full names.</summary>
     private static Dictionary<string, string> Arguments(RespValue docs)

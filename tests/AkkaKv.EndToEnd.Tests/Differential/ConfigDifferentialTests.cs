@@ -16,7 +16,8 @@ public sealed class ConfigDifferentialTests
     private static readonly string[] Incomparable = ["bind", "port", "dir", "dbfilename", "activedefrag", "cluster-announce-hostname"];
 
     /// <summary>Redis 8 checks these addresses, names and limits more strictly than 7.0, and lists what is counted for slots in other words.</summary>
-    private static readonly string[] IncomparableWithRedis8 = ["cluster-announce-ip", "cluster-announce-human-nodename", "locale-collate", "maxmemory-samples", "cluster-slot-stats-enabled"];
+    private static readonly string[] IncomparableWithRedis8 = ["cluster-announce-ip", "cluster-announce-human-nodename", "locale-collate", "maxmemory-samples",
+        "cluster-slot-stats-enabled"];
 
     [RequiresProgram(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
     public void The_parameters_are_those_of_the_three_servers_and_our_own()
@@ -26,9 +27,11 @@ public sealed class ConfigDifferentialTests
 
         // These Redis servers lack the module that has them.
         listed.UnionWith([
-            "bf-error-rate", "bf-expansion-factor", "bf-initial-size", "cf-bucket-size", "cf-expansion-factor", "cf-initial-size", "cf-max-expansions", "cf-max-iterations"]);
+            "bf-error-rate", "bf-expansion-factor", "bf-initial-size", "cf-bucket-size", "cf-expansion-factor", "cf-initial-size", "cf-max-expansions",
+            "cf-max-iterations"]);
         HashSet<string> hidden = [];
-        string[] ourHidden = [.. ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.Hidden)).SelectMany(parameter => new[] { parameter.Name, parameter.Alias }).OfType<string>()];
+        string[] ourHidden = [.. ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.Hidden))
+            .SelectMany(parameter => new[] { parameter.Name, parameter.Alias }).OfType<string>()];
         foreach (Peer peer in (Peer[])[Peer.Redis70, Peer.Redis88, Peer.Valkey])
         {
             using RealRedis redis = new(peer);
@@ -64,7 +67,8 @@ public sealed class ConfigDifferentialTests
         foreach (RespValue[] pair in connection.Ask(["CONFIG", "GET", "*", .. hidden]).Items.Chunk(2))
         {
             (string name, string value) = (pair[0].Text, pair[1].Text);
-            if (!Redis70Parameters.Has(name) && !name.StartsWith("rdma-", StringComparison.Ordinal) && connection.Ask("CONFIG", "SET", name, value).ToString() == "OK")
+            if (!Redis70Parameters.Has(name) && !name.StartsWith("rdma-", StringComparison.Ordinal) && connection.Ask("CONFIG", "SET", name, value)
+                .ToString() == "OK")
             {
                 Assert.Equal((name, "OK"), (name, node.Ask("CONFIG", "SET", name, value)));
                 Assert.Equal((name, value), (name, node.Do("CONFIG", "GET", name).Items[1].Text));
@@ -82,7 +86,8 @@ public sealed class ConfigDifferentialTests
         using RawConnection connection = redis.Connect();
         List<string> wrong = [];
         int refused = 0;
-        foreach (string name in Names(connection.Ask("CONFIG", "GET", "*")).Except([.. Incomparable, .. server == Peer.Redis88Server ? IncomparableWithRedis8 : []]).Where(name => !name.StartsWith("tls-", StringComparison.Ordinal)))
+        foreach (string name in Names(connection.Ask("CONFIG", "GET", "*")).Except([.. Incomparable,
+            .. server == Peer.Redis88Server ? IncomparableWithRedis8 : []]).Where(name => !name.StartsWith("tls-", StringComparison.Ordinal)))
         {
             foreach (string value in Odd)
             {
@@ -105,5 +110,6 @@ public sealed class ConfigDifferentialTests
         Assert.True(refused > 500, $"only {refused} values were refused");
     }
 
-    private static string[] Names(RespValue parameters) => [.. parameters.Items.Where((_, i) => i % 2 == 0).Select(name => name.Text).Order(StringComparer.Ordinal)];
+    private static string[] Names(RespValue parameters) =>
+        [.. parameters.Items.Where((_, i) => i % 2 == 0).Select(name => name.Text).Order(StringComparer.Ordinal)];
 }

@@ -10,12 +10,16 @@ public sealed class DescribedKeysDifferentialTests
     private const int RequestsPerCommand = 40;
     private const int ArgumentsBeyondMinimumMax = 6;
 
-    /// <summary>For the first two, Redis uses a fallback search when the keyword before the keys is the second to last argument. The others take more arguments than in Redis 7.0.</summary>
+    /// <summary>
+    /// For the first two, Redis uses a fallback search when the keyword before the keys is the second to last argument. The others take more arguments than in
+    /// Redis 7.0.
+    /// </summary>
     private static readonly string[] Excluded = ["migrate", "xreadgroup", "zrank", "zrevrank"];
 
     private static readonly string[] Words =
     [
-        "", "0", "1", "2", "3", "-1", "+2", "02", " 1", "1.5", "a", "b", "abc", "99999999999", "9223372036854775807", "STORE", "KEYS", "STREAMS", "GET", "SET", "BY", "COUNT", "AUTH",
+        "", "0", "1", "2", "3", "-1", "+2", "02", " 1", "1.5", "a", "b", "abc", "99999999999", "9223372036854775807", "STORE", "KEYS", "STREAMS", "GET", "SET",
+        "BY", "COUNT", "AUTH",
         "LIMIT", "WEIGHTS", "STOREDIST", "LEFT", "store", "streams", "OVERFLOW", "INCRBY",
     ];
 

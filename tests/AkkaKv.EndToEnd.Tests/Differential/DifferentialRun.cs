@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Runs the same commands on a real Redis and on our engine, both initially empty, and reports the first difference. Requests are sent in batches, which both sides execute concurrently.</summary>
+/// <summary>
+/// Runs the same commands on a real Redis and on our engine, both initially empty, and reports the first difference. Requests are sent in batches, which both
+/// sides execute concurrently.
+/// </summary>
 internal sealed class DifferentialRun : IDisposable
 {
     /// <summary>Placeholder for the key in a reader command whose first argument is not the key.</summary>

@@ -24,7 +24,8 @@ internal static class FieldExpiryGenerators
     [
         pool.Word("HSETEX"), pool.Key(),
         .. Arrange(
-            pool, Fields(pool, () => pool.Chance(90) ? pool.Number(0, 99) : pool.Value()), NewerStringGenerators.Maybe(pool, pool.Peer == Peer.Valkey ? 30 : 0, "NX", "XX"),
+            pool, Fields(pool, () => pool.Chance(90) ? pool.Number(0, 99) : pool.Value()),
+            NewerStringGenerators.Maybe(pool, pool.Peer == Peer.Valkey ? 30 : 0, "NX", "XX"),
             NewerStringGenerators.Maybe(pool, 30, "FNX", "FXX"), Expiry(pool, "KEEPTTL")),
     ];
 

@@ -5,7 +5,8 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Draws commands on positions, and a few that give their keys other values.</summary>
 internal static class GeoGenerators
 {
-    private static readonly string[] Corners = ["0", "180", "-180", "90", "-90", "85.05112878", "-85.05112878", "85", "-85", "179.9999", "-179.9999", "66.5", "80.5"];
+    private static readonly string[] Corners = ["0", "180", "-180", "90", "-90", "85.05112878", "-85.05112878", "85", "-85", "179.9999", "-179.9999",
+        "66.5", "80.5"];
 
     private static readonly string[] Wrong = ["181", "-181", "86", "inf", "nan", "abc", "", "1e400", "0x10"];
 
@@ -27,7 +28,8 @@ internal static class GeoGenerators
         pool => [pool.Word("GEOSEARCHSTORE"), pool.Key(), pool.Key(), .. From(pool), .. By(pool), .. StoreWords(pool)],
         pool => [pool.Word("ZREM"), pool.Key(), .. StringGenerators.Several(pool, () => Member(pool))],
         pool => [pool.Word("ZADD"), pool.Key(), pool.Number(-10, 1000), Member(pool)],
-        pool => [pool.Word("ZADD"), pool.Key(), ArgumentPool.Bytes(pool.Pick<string>("3479099956230698", "4503599627370495", "9007199254740992", "-1", "1e18")), Member(pool)],
+        pool => [pool.Word("ZADD"), pool.Key(), ArgumentPool.Bytes(pool.Pick<string>("3479099956230698", "4503599627370495", "9007199254740992", "-1", "1e18")),
+            Member(pool)],
         pool => pool.Chance(30) ? [pool.Word("SET"), pool.Key(), pool.Value()] : [pool.Word("DEL"), pool.Key()],
     ];
 
@@ -36,7 +38,8 @@ internal static class GeoGenerators
     [
         pool => [pool.Word("GEOADD"), pool.Key(), .. Positions(pool, pool.Random.Next(1, 6))],
         pool => [pool.Word("GEOADD"), pool.Key(), .. Positions(pool, pool.Chance(40) ? 150 : 20)],
-        pool => [pool.Word("GEOSEARCH"), pool.Key(), .. Polygon(pool), pool.Word(pool.Pick<string>("WITHDIST", "WITHHASH", "ASC", "DESC")), .. CountWords(pool)],
+        pool => [pool.Word("GEOSEARCH"), pool.Key(), .. Polygon(pool), pool.Word(pool.Pick<string>("WITHDIST", "WITHHASH", "ASC", "DESC")),
+            .. CountWords(pool)],
         pool => [pool.Word("GEOSEARCH"), pool.Key(), .. Polygon(pool), .. pool.Chance(80) ? [] : pool.Pick(From(pool), By(pool), Polygon(pool))],
         pool => [pool.Word("GEOSEARCHSTORE"), pool.Key(), pool.Key(), .. Polygon(pool), .. StoreWords(pool)],
     ];
@@ -44,7 +47,9 @@ internal static class GeoGenerators
     private static IEnumerable<byte[]> Polygon(ArgumentPool pool)
     {
         int count = pool.Random.Next(3, 8);
-        (double longitude, double latitude, double size) = pool.Chance(40) ? (12, 12, 3) : (pool.Random.Next(-120, 120), pool.Random.Next(-20, 20), pool.Random.Next(1, 60));
+        (double longitude, double latitude, double size) = pool.Chance(40)
+            ? (12, 12, 3)
+            : (pool.Random.Next(-120, 120), pool.Random.Next(-20, 20), pool.Random.Next(1, 60));
         yield return pool.Word("BYPOLYGON");
         yield return pool.Chance(95) ? ArgumentPool.Bytes(count.ToString(CultureInfo.InvariantCulture)) : pool.Number(-1, 9);
         for (int i = 0; i < count * 2; i++)
@@ -71,8 +76,12 @@ internal static class GeoGenerators
     {
         for (; count > 0; count--)
         {
-            yield return count > 5 ? ArgumentPool.Bytes((pool.Random.NextDouble() * 360 - 180).ToString("R", CultureInfo.InvariantCulture)) : Degrees(pool, 180);
-            yield return count > 5 ? ArgumentPool.Bytes((pool.Random.NextDouble() * 170 - 85).ToString("R", CultureInfo.InvariantCulture)) : Degrees(pool, 85.05);
+            yield return count > 5
+                ? ArgumentPool.Bytes((pool.Random.NextDouble() * 360 - 180).ToString("R", CultureInfo.InvariantCulture))
+                : Degrees(pool, 180);
+            yield return count > 5
+                ? ArgumentPool.Bytes((pool.Random.NextDouble() * 170 - 85).ToString("R", CultureInfo.InvariantCulture))
+                : Degrees(pool, 85.05);
             yield return count > 20 ? ArgumentPool.Bytes("m" + count.ToString(CultureInfo.InvariantCulture)) : Member(pool);
         }
     }

@@ -32,8 +32,8 @@ internal static class HyperLogLogGenerators
     ];
 
     /// <summary>
-    /// For runs that replay the replication stream. A PFADD that finds damage after some of its elements keeps these and propagates nothing, in Redis as here, so
-    /// a damaged value gets one element at a time.
+    /// For runs that replay the replication stream. A PFADD that finds damage after some of its elements keeps these and propagates nothing, in Redis as here,
+    /// so a damaged value gets one element at a time.
     /// </summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Replayable =
     [
@@ -58,7 +58,9 @@ internal static class HyperLogLogGenerators
         }
     }
 
-    /// <summary>A sparse value of random runs, which seldom cover the registers exactly; but no run is cut off, because Redis then reads beyond the value.</summary>
+    /// <summary>
+    /// A sparse value of random runs, which seldom cover the registers exactly; but no run is cut off, because Redis then reads beyond the value.
+    /// </summary>
     private static byte[] Imitation(ArgumentPool pool)
     {
         byte[] header = ArgumentPool.Bytes("HYLL\x01\0\0\0\0\0\0\0\0\0\0\x80");

@@ -9,7 +9,9 @@ public sealed class NewerCommandDifferentialTests
     private const int RoundsDefault = 2;
     private const string AllEvents = "AKEmnocSTIV";
 
-    /// <summary>SCAN removes expired keys in the order of its table, encodings are compared elsewhere, and a transaction would queue the markers between events.</summary>
+    /// <summary>
+    /// SCAN removes expired keys in the order of its table, encodings are compared elsewhere, and a transaction would queue the markers between events.
+    /// </summary>
     private static readonly string[] Others = ["SCAN", "OBJECT", "MULTI", "EXEC", "DISCARD"];
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
@@ -17,12 +19,14 @@ public sealed class NewerCommandDifferentialTests
     [RequiresProgramTheory(Peer.Redis88Server)]
     [MemberData(nameof(Seeds))]
     public void Replies_events_and_streams_of_strings_and_keys_are_those_of_Redis_8(int seed, int respVersion) =>
-        Run(Peer.Redis88, seed, respVersion, AllEvents, [.. StringGenerators.All, .. KeyGenerators.All, .. NewerStringGenerators.All, .. NewerStringGenerators.All, FieldExpiryGenerators.All[0]]);
+        Run(Peer.Redis88, seed, respVersion, AllEvents,
+            [.. StringGenerators.All, .. KeyGenerators.All, .. NewerStringGenerators.All, .. NewerStringGenerators.All, FieldExpiryGenerators.All[0]]);
 
     [RequiresProgramTheory(Peer.Redis88Server)]
     [MemberData(nameof(Seeds))]
     public void Replies_events_and_streams_of_hashes_are_those_of_Redis_8(int seed, int respVersion) =>
-        Run(Peer.Redis88, seed, respVersion, AllEvents, [.. HashGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All]);
+        Run(Peer.Redis88, seed, respVersion, AllEvents,
+            [.. HashGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All]);
 
     /// <summary>Events are Redis's, so they are not compared. Nor are malformed requests, of which Valkey accepts others.</summary>
     [RequiresProgramTheory(Peer.ValkeyServer)]
@@ -35,16 +39,20 @@ public sealed class NewerCommandDifferentialTests
     {
         string[] lines =
         [
-            "SET a 1", "RPUSH l 1", "SADD s 1", "ZADD z 1 m", "GEOADD g 1 1 m", "SUNIONSTORE d s", "SINTERSTORE d s", "ZUNIONSTORE d 1 z", "SDIFFSTORE d s", "ZRANGESTORE d z 0 -1",
-            "ZINTERSTORE d 1 z", "SORT l STORE d", "SORT l STORE d", "ZDIFFSTORE d 1 z", "BITOP NOT d a", "BITOP NOT d a", "GEOSEARCHSTORE d g FROMMEMBER m BYRADIUS 1 m",
-            "EVAL redis.call('RESTORE','d',0,redis.call('DUMP','l'),'REPLACE') 0", "EVAL redis.call('RESTORE','e',0,redis.call('DUMP','l'),'REPLACE') 0", "HSET h\nh f 1",
+            "SET a 1", "RPUSH l 1", "SADD s 1", "ZADD z 1 m", "GEOADD g 1 1 m", "SUNIONSTORE d s", "SINTERSTORE d s", "ZUNIONSTORE d 1 z", "SDIFFSTORE d s",
+            "ZRANGESTORE d z 0 -1",
+            "ZINTERSTORE d 1 z", "SORT l STORE d", "SORT l STORE d", "ZDIFFSTORE d 1 z", "BITOP NOT d a", "BITOP NOT d a",
+            "GEOSEARCHSTORE d g FROMMEMBER m BYRADIUS 1 m",
+            "EVAL redis.call('RESTORE','d',0,redis.call('DUMP','l'),'REPLACE') 0", "EVAL redis.call('RESTORE','e',0,redis.call('DUMP','l'),'REPLACE') 0",
+            "HSET h\nh f 1",
         ];
         Compare(lines.Select(line => Request.Of(line.Split(' '))));
     }
 
     [RequiresProgram(Peer.Redis88Server)]
     public void SCAN_reads_its_cursor_as_Redis_8_does() =>
-        Compare(((string[])["0", "", " ", " 0", "0 ", "+0", "-0", "00", "-", "-5", "abc", "99999999999999999999"]).Select(cursor => Request.Of("SCAN", cursor)));
+        Compare(
+            ((string[])["0", "", " ", " 0", "0 ", "+0", "-0", "00", "-", "-5", "abc", "99999999999999999999"]).Select(cursor => Request.Of("SCAN", cursor)));
 
     private static void Compare(IEnumerable<Request> requests)
     {
@@ -64,7 +72,8 @@ public sealed class NewerCommandDifferentialTests
             if (Difference(steps) is { } difference)
             {
                 List<Step> shortest = Shrinker.Shrink(steps, candidate => Difference(candidate) is not null);
-                Assert.Fail($"Seed {seed}, round {round}: {Difference(shortest) ?? difference}\nShortest failing commands:\n  " + string.Join("\n  ", shortest.Select(step => step.Requests[0])));
+                Assert.Fail($"Seed {seed}, round {round}: {Difference(shortest) ?? difference}\nShortest failing commands:\n  " + string.Join(
+                    "\n  ", shortest.Select(step => step.Requests[0])));
             }
         }
     }
@@ -86,7 +95,8 @@ public sealed class NewerCommandDifferentialTests
         "HSETEX" => !Is(request.Arguments[^1], "NX"),
 
         // Redis 8.8 answers twice if GET meets a digest of the wrong length.
-        "SET" => !Has(request, "GET") || !request.Arguments.Zip(request.Arguments.Skip(1)).Any(pair => pair.Second.Length != 16 && (Is(pair.First, "IFDEQ") || Is(pair.First, "IFDNE"))),
+        "SET" => !Has(request, "GET")
+            || !request.Arguments.Zip(request.Arguments.Skip(1)).Any(pair => pair.Second.Length != 16 && (Is(pair.First, "IFDEQ") || Is(pair.First, "IFDNE"))),
 
         // Cursors and NOVALUES are compared with the other scans.
         "HSCAN" => !Has(request, "NOVALUES") && request.Arguments is [_, _, [(byte)'0'], ..],

@@ -8,8 +8,8 @@ using AkkaKv.Tests.Commands.Harness;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>
-/// Runs commands one by one on Redis 8.8 or Valkey and on our engine, and compares replies and keyspace events. At the end the peer's replication stream and ours
-/// must each give a replica the data that our master has.
+/// Runs commands one by one on Redis 8.8 or Valkey and on our engine, and compares replies and keyspace events. At the end the peer's replication stream and
+/// ours must each give a replica the data that our master has.
 /// </summary>
 /// <param name="redis">The peer.</param>
 /// <param name="respVersion">2 or 3.</param>
@@ -54,7 +54,8 @@ internal sealed class NewerCommandRun(RealRedis redis, int respVersion, string l
         }
 
         List<Request> ourStream = PropagatedCommands.Parse(node.Replication.TakeStream());
-        return ourStream.Find(command => command.Arguments.Any(word => NewerWords.Contains(Encoding.Latin1.GetString(word), StringComparer.OrdinalIgnoreCase))) is { } newer
+        return ourStream.Find(command =>
+            command.Arguments.Any(word => NewerWords.Contains(Encoding.Latin1.GetString(word), StringComparer.OrdinalIgnoreCase))) is { } newer
             ? $"{newer} is propagated"
             : ReplayDifference(node, stream, "the peer's") ?? ReplayDifference(node, ourStream, "our");
     }
@@ -95,7 +96,9 @@ internal sealed class NewerCommandRun(RealRedis redis, int respVersion, string l
         return reply;
     }
 
-    /// <summary>Every key with its value and the expiries of its fields. Two clocks gave the expiries of keys, so only their presence counts, as in the digest.</summary>
+    /// <summary>
+    /// Every key with its value and the expiries of its fields. Two clocks gave the expiries of keys, so only their presence counts, as in the digest.
+    /// </summary>
     private static string Data(TestNode node)
     {
         StringBuilder data = new(node.Line("DEBUG DIGEST"));
@@ -131,6 +134,8 @@ internal sealed class NewerCommandRun(RealRedis redis, int respVersion, string l
         }
 
         (string expected, string actual) = (Data(master), Data(replica));
-        return expected == actual ? null : $"{whose} stream gives other data:\n  master:  {expected}\n  replica: {actual}\n  {string.Join("\n  ", stream.TakeLast(8))}";
+        return expected == actual
+            ? null
+            : $"{whose} stream gives other data:\n  master:  {expected}\n  replica: {actual}\n  {string.Join("\n  ", stream.TakeLast(8))}";
     }
 }

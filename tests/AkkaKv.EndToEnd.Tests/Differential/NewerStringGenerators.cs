@@ -13,7 +13,9 @@ internal static class NewerStringGenerators
     [
         pool => [pool.Word("SET"), pool.Key(), Small(pool)],
         pool => [pool.Word("SET"), pool.Key(), Small(pool), .. Shuffled(pool, Comparison(pool), Maybe(pool, 30, "GET"), Expiry(pool, "KEEPTTL"))],
-        pool => pool.Peer == Peer.Valkey ? [pool.Word("DELIFEQ"), pool.Key(), Small(pool)] : [pool.Word("DELEX"), pool.Key(), .. pool.Chance(80) ? Comparison(pool) : []],
+        pool => pool.Peer == Peer.Valkey
+            ? [pool.Word("DELIFEQ"), pool.Key(), Small(pool)]
+            : [pool.Word("DELEX"), pool.Key(), .. pool.Chance(80) ? Comparison(pool) : []],
         pool => [pool.Word(pool.Peer == Peer.Valkey ? "GET" : "DIGEST"), pool.Key()],
         MultiSet,
         Increment,
@@ -21,7 +23,8 @@ internal static class NewerStringGenerators
     ];
 
     /// <summary>One of the words, or nothing.</summary>
-    public static byte[][] Maybe(ArgumentPool pool, int percent, params ReadOnlySpan<string> words) => pool.Chance(percent) ? [pool.Word(pool.Pick(words))] : [];
+    public static byte[][] Maybe(ArgumentPool pool, int percent, params ReadOnlySpan<string> words) =>
+        pool.Chance(percent) ? [pool.Word(pool.Pick(words))] : [];
 
     public static IEnumerable<byte[]> Shuffled(ArgumentPool pool, params byte[][][] options)
     {
@@ -49,7 +52,8 @@ internal static class NewerStringGenerators
     {
         byte[][] pairs = [.. StringGenerators.Several(pool, pool.Key, pool.Value)];
         int count = (pairs.Length / 2) + (pool.Chance(5) ? pool.Pick(-1, 1) : 0);
-        return [pool.Word("MSETEX"), ArgumentPool.Bytes(count.ToString(CultureInfo.InvariantCulture)), .. pairs, .. Shuffled(pool, Maybe(pool, 40, "NX", "XX"), Expiry(pool, "KEEPTTL"))];
+        return [pool.Word("MSETEX"), ArgumentPool.Bytes(count.ToString(CultureInfo.InvariantCulture)), .. pairs,
+            .. Shuffled(pool, Maybe(pool, 40, "NX", "XX"), Expiry(pool, "KEEPTTL"))];
     }
 
     private static IEnumerable<byte[]> Increment(ArgumentPool pool)
@@ -66,7 +70,8 @@ internal static class NewerStringGenerators
         [
             pool.Word("INCREX"), pool.Key(),
             .. Shuffled(
-                pool, Option(isFloat ? 100 : 70, isFloat ? "BYFLOAT" : "BYINT", -9, 9), Option(40, "LBOUND", -9, 4), Option(40, "UBOUND", 0, 12), Maybe(pool, 40, "SATURATE"),
+                pool, Option(isFloat ? 100 : 70, isFloat ? "BYFLOAT" : "BYINT", -9, 9), Option(40, "LBOUND", -9, 4), Option(40, "UBOUND", 0, 12),
+                Maybe(pool, 40, "SATURATE"),
                 Expiry(pool, "PERSIST"), Maybe(pool, 15, "ENX")),
         ];
     }

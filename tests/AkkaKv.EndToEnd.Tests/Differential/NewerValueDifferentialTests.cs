@@ -27,7 +27,8 @@ public sealed class NewerValueDifferentialTests
         ["odd arguments of strings and hashes"] = OddArgumentGenerators.Of(RedisVersion.Redis88, CommandGroup.String, CommandGroup.Hash),
     };
 
-    private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] ValkeyOptions = [.. GeoGenerators.Valkey, .. SortedSetGenerators.Valkey, .. BitmapGenerators.Valkey];
+    private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] ValkeyOptions = [.. GeoGenerators.Valkey, .. SortedSetGenerators.Valkey,
+        .. BitmapGenerators.Valkey];
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
 
@@ -57,7 +58,8 @@ public sealed class NewerValueDifferentialTests
     [MemberData(nameof(Seeds))]
     public void The_options_that_only_valkey_has_work_as_there(int seed, int respVersion) =>
         DifferentialTest.Run(
-            Peer.Valkey, seed, respVersion, CommandsPerSeed, [.. ValkeyOptions, pool => [pool.Word("SET"), pool.Key(), pool.Value()], pool => [pool.Word("DEL"), pool.Key()]], Readers);
+            Peer.Valkey, seed, respVersion, CommandsPerSeed,
+            [.. ValkeyOptions, pool => [pool.Word("SET"), pool.Key(), pool.Value()], pool => [pool.Word("DEL"), pool.Key()]], Readers);
 
     [RequiresProgram(Peer.Redis70Server)]
     public void Redis_7_executes_the_stream_of_the_newer_options_and_ends_with_the_same_data()

@@ -6,36 +6,43 @@ using AkkaKv.Tests.Commands;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>
-/// Draws the sample requests of the table's rows with one thing wrong or odd about each: an argument that is a number beyond a limit, another key, a word of another command, an
-/// option twice, something missing or too much.
+/// Draws the sample requests of the table's rows with one thing wrong or odd about each: an argument that is a number beyond a limit, another key, a word of
+/// another command, an option twice, something missing or too much.
 /// </summary>
 internal static class OddArgumentGenerators
 {
     private static readonly CommandGroup[] Groups =
     [
-        CommandGroup.String, CommandGroup.List, CommandGroup.Set, CommandGroup.SortedSet, CommandGroup.Hash, CommandGroup.HyperLogLog, CommandGroup.Geo, CommandGroup.Stream,
+        CommandGroup.String, CommandGroup.List, CommandGroup.Set, CommandGroup.SortedSet, CommandGroup.Hash, CommandGroup.HyperLogLog, CommandGroup.Geo,
+        CommandGroup.Stream,
         CommandGroup.Bitmap,
     ];
 
     /// <summary>Commands that block, or depend on time, randomness or hash table order.</summary>
     private static readonly string[] Excluded =
     [
-        "set", "setex", "psetex", "getex", "spop", "hscan", "sscan", "zscan", "blmove", "blmpop", "blpop", "brpop", "brpoplpush", "bzmpop", "bzpopmax", "bzpopmin", "pfdebug", "pfselftest",
-        "xread", "xreadgroup", "xclaim", "xautoclaim", "xpending", "xinfo", "xgroup", "msetex", "increx", "hsetex", "hgetex", "hexpire", "hpexpire", "hexpireat", "hpexpireat", "httl",
+        "set", "setex", "psetex", "getex", "spop", "hscan", "sscan", "zscan", "blmove", "blmpop", "blpop", "brpop", "brpoplpush", "bzmpop", "bzpopmax",
+        "bzpopmin", "pfdebug", "pfselftest",
+        "xread", "xreadgroup", "xclaim", "xautoclaim", "xpending", "xinfo", "xgroup", "msetex", "increx", "hsetex", "hgetex", "hexpire", "hpexpire",
+        "hexpireat", "hpexpireat", "httl",
         "hpttl", "hexpiretime", "hpexpiretime",
     ];
 
     private static readonly string[] Odd =
     [
-        "", "0", "-1", "1", "2", "abc", "nan", "inf", "-inf", "+inf", "1e400", "9223372036854775807", "-9223372036854775808", "9223372036854775808", "4294967296", "1.5", "01", " 1",
-        "\0", "\xff", "s", "n", "l", "z", "m", "h", "x", "g", "(1", "[a", "-", "+", "(", "[", "1-1", "1-", "-1-1", "18446744073709551615", "18446744073709551615-18446744073709551615",
+        "", "0", "-1", "1", "2", "abc", "nan", "inf", "-inf", "+inf", "1e400", "9223372036854775807", "-9223372036854775808", "9223372036854775808",
+        "4294967296", "1.5", "01", " 1",
+        "\0", "\xff", "s", "n", "l", "z", "m", "h", "x", "g", "(1", "[a", "-", "+", "(", "[", "1-1", "1-", "-1-1", "18446744073709551615",
+        "18446744073709551615-18446744073709551615",
         "18446744073709551616", "=", "~",
     ];
 
     private static readonly string[] Words =
     [
-        "NX", "XX", "GT", "LT", "CH", "INCR", "COUNT", "LIMIT", "WITHSCORES", "WITHVALUES", "REV", "BYSCORE", "BYLEX", "AGGREGATE", "WEIGHTS", "STORE", "ASC", "DESC", "ANY", "WITHCOORD",
-        "WITHDIST", "WITHHASH", "MAXLEN", "MINID", "NOMKSTREAM", "RANK", "IDX", "LEN", "BYTE", "BIT", "OVERFLOW", "GET", "SET", "SUM", "MIN", "MAX", "LEFT", "RIGHT", "km", "FROMMEMBER",
+        "NX", "XX", "GT", "LT", "CH", "INCR", "COUNT", "LIMIT", "WITHSCORES", "WITHVALUES", "REV", "BYSCORE", "BYLEX", "AGGREGATE", "WEIGHTS", "STORE", "ASC",
+        "DESC", "ANY", "WITHCOORD",
+        "WITHDIST", "WITHHASH", "MAXLEN", "MINID", "NOMKSTREAM", "RANK", "IDX", "LEN", "BYTE", "BIT", "OVERFLOW", "GET", "SET", "SUM", "MIN", "MAX", "LEFT",
+        "RIGHT", "km", "FROMMEMBER",
     ];
 
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All = Of(RedisVersion.Redis70, Groups);

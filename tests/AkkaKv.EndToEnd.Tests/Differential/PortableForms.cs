@@ -1,8 +1,8 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>
-/// Redis 7.0 propagates some odd commands as they came, and we in a form that Redis 8 and Valkey execute too. This puts our forms into Redis's stream, so that the rest can be compared word
-/// for word. <see cref="Replication.PeerDataTests"/> checks their effect.
+/// Redis 7.0 propagates some odd commands as they came, and we in a form that Redis 8 and Valkey execute too. This puts our forms into Redis's stream, so that
+/// the rest can be compared word for word. <see cref="Replication.PeerDataTests"/> checks their effect.
 /// </summary>
 internal static class PortableForms
 {
@@ -33,6 +33,7 @@ internal static class PortableForms
         return result;
     }
 
-    private static bool MayDiffer(Request command) => command.Name is "SORT" or "XSETID" or "LREM" or "ZADD" or "ZINCRBY" or "ZUNIONSTORE" or "ZINTERSTORE" or "ZRANGESTORE"
+    private static bool MayDiffer(Request command) =>
+        command.Name is "SORT" or "XSETID" or "LREM" or "ZADD" or "ZINCRBY" or "ZUNIONSTORE" or "ZINTERSTORE" or "ZRANGESTORE"
         or "ZREMRANGEBYSCORE" or "GEORADIUS" or "GEORADIUSBYMEMBER" or "GEOSEARCHSTORE";
 }

@@ -8,7 +8,9 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random old and new commands on streams against Redis 8.8. DEBUG DIGEST leaves out groups and producers, so XINFO compares the copies of a stream.</summary>
+/// <summary>
+/// Random old and new commands on streams against Redis 8.8. DEBUG DIGEST leaves out groups and producers, so XINFO compares the copies of a stream.
+/// </summary>
 public sealed class Redis8StreamDifferentialTests
 {
     private const int CommandsPerRound = 2500;
@@ -131,7 +133,8 @@ public sealed class Redis8StreamDifferentialTests
         {
             left(["SELECT", $"{database}"]);
             right(["SELECT", $"{database}"]);
-            foreach (string key in left(["KEYS", "*"]).Items.Select(key => Encoding.Latin1.GetString(key.Bytes)).Where(key => left(["TYPE", key]).Text == "stream"))
+            foreach (string key in left(["KEYS", "*"]).Items.Select(key => Encoding.Latin1.GetString(key.Bytes))
+                .Where(key => left(["TYPE", key]).Text == "stream"))
             {
                 yield return key;
             }
@@ -190,7 +193,8 @@ public sealed class Redis8StreamDifferentialTests
 
             // See GroupAwareTrim.
             bool standsForZero = label == "max-deleted-entry-id" && left[i].Text == "0-0" && right[i].Text == "0-1";
-            if (!ignored.Contains(label) && !standsForZero && !(isIdleTime && AreNear(left[i], right[i])) && Difference(left[i], right[i], ignored) is { } difference)
+            if (!ignored.Contains(label) && !standsForZero && !(isIdleTime && AreNear(left[i], right[i]))
+                && Difference(left[i], right[i], ignored) is { } difference)
             {
                 return $"[{i} {label}] {difference}";
             }

@@ -61,7 +61,9 @@ internal sealed class ReplicationTap : IDisposable
         return ReadUntil(marker);
     }
 
-    /// <summary>Passes over everything propagated so far. The next command of another database than <paramref name="database"/> comes behind its SELECT.</summary>
+    /// <summary>
+    /// Passes over everything propagated so far. The next command of another database than <paramref name="database"/> comes behind its SELECT.
+    /// </summary>
     public void Skip(RawConnection control, int database, string marker)
     {
         control.Execute([Request.Of("SELECT", $"{database}")]);

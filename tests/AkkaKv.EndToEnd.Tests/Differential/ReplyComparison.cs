@@ -89,7 +89,8 @@ internal static class ReplyComparison
 
     /// <summary>For random replies: the same type and number of elements.</summary>
     private static bool SameShape(RespValue left, RespValue right) => left.Kind == right.Kind
-        && (left.Kind != RespKind.Array || (left.Items.Count == right.Items.Count && left.Items.Zip(right.Items).All(pair => SameShape(pair.First, pair.Second))));
+        && (left.Kind != RespKind.Array
+            || (left.Items.Count == right.Items.Count && left.Items.Zip(right.Items).All(pair => SameShape(pair.First, pair.Second))));
 
     /// <summary>Equal except for timestamps and idle times: "idle", and the third of the four fields of an XPENDING entry.</summary>
     private static bool SameButTimes(RespValue left, RespValue right)
@@ -112,7 +113,8 @@ internal static class ReplyComparison
         bool isPending = left.Items.Count == 4 && left[2].Kind == RespKind.Integer && left[3].Kind == RespKind.Integer;
         return left.Items.Count == right.Items.Count && Enumerable.Range(0, left.Items.Count).All(i =>
             SameButTimes(left[i], right[i])
-            || (((isPending && i == 2) || (i > 0 && left[i - 1].Kind == RespKind.Bulk && left[i - 1].Text == "idle")) && Near(left[i], right[i], MillisecondTolerance)));
+            || (((isPending && i == 2) || (i > 0 && left[i - 1].Kind == RespKind.Bulk && left[i - 1].Text == "idle"))
+                && Near(left[i], right[i], MillisecondTolerance)));
     }
 
     private static IEnumerable<string> Sorted(RespValue keys) =>

@@ -51,11 +51,13 @@ public sealed class ScriptDifferentialTests
     [InlineData(2, 3)]
     [InlineData(3, 2)]
     public void Random_scripts_do_what_they_do_in_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, RandomScriptsPerSeed, ScriptGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["HGETALL"], ["ZRANGE", "0", "-1", "WITHSCORES"]);
+        DifferentialTest.Run(
+            seed, respVersion, RandomScriptsPerSeed, ScriptGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["HGETALL"], ["ZRANGE", "0", "-1", "WITHSCORES"]);
 
     [RequiresProgram(Peer.Redis88Server)]
     public void Random_scripts_and_transactions_do_what_they_do_in_redis_8() =>
-        DifferentialTest.Run(Peer.Redis88, seed: 4, respVersion: 3, RandomScriptsPerSeed / 4, ScriptGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["HGETALL"]);
+        DifferentialTest.Run(
+            Peer.Redis88, seed: 4, respVersion: 3, RandomScriptsPerSeed / 4, ScriptGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["HGETALL"]);
 
     [RequiresProgramTheory("redis-server")]
     [InlineData(2)]

@@ -4,7 +4,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws scripts: commands with arguments of every kind, replies reused as arguments, conversions, and caught and uncaught errors. No result depends on time or on hash table order.</summary>
+/// <summary>
+/// Draws scripts: commands with arguments of every kind, replies reused as arguments, conversions, and caught and uncaught errors. No result depends on time or
+/// on hash table order.
+/// </summary>
 internal static class ScriptGenerators
 {
     private const int ArgumentsMax = 50;

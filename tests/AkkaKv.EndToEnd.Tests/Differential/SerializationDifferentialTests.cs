@@ -38,13 +38,15 @@ public sealed class SerializationDifferentialTests
         {
             byte[] payload = Dump(connection, value)[0];
             string expected = Text(connection.Execute([Request.Of("DEBUG", "DIGEST-VALUE", "key")])[0]);
-            Assert.Equal("+OK\r\n", Text(engine.Execute(new Request([.. Request.Of("RESTORE", "key", "0").Arguments, payload, .. Request.Of("REPLACE").Arguments]))));
+            Assert.Equal(
+                "+OK\r\n", Text(engine.Execute(new Request([.. Request.Of("RESTORE", "key", "0").Arguments, payload, .. Request.Of("REPLACE").Arguments]))));
             Assert.Equal(expected, Text(engine.Execute(Request.Of("DEBUG", "DIGEST-VALUE", "key"))));
             Assert.Equal(
                 Text(connection.Execute([Request.Of("OBJECT", "ENCODING", "key")])[0]), Text(engine.Execute(Request.Of("OBJECT", "ENCODING", "key"))));
 
             byte[] back = Content(engine.Execute(Request.Of("DUMP", "key")));
-            Assert.Equal("+OK\r\n", Text(connection.Execute([new Request([.. Request.Of("RESTORE", "back", "0").Arguments, back, .. Request.Of("REPLACE").Arguments])])[0]));
+            Assert.Equal("+OK\r\n",
+                Text(connection.Execute([new Request([.. Request.Of("RESTORE", "back", "0").Arguments, back, .. Request.Of("REPLACE").Arguments])])[0]));
             Assert.Equal(expected, Text(connection.Execute([Request.Of("DEBUG", "DIGEST-VALUE", "back")])[0]));
         }
     }

@@ -21,7 +21,8 @@ internal static class SerializationGenerators
         pool => [pool.Word("RENAME"), pool.Key(), pool.Key()],
     ];
 
-    private static byte[] Ttl(ArgumentPool pool) => ArgumentPool.Bytes(pool.Chance(70) ? "0" : pool.Pick<string>("-1", "abc", "", "1.5", "99999999999999999999"));
+    private static byte[] Ttl(ArgumentPool pool) =>
+        ArgumentPool.Bytes(pool.Chance(70) ? "0" : pool.Pick<string>("-1", "abc", "", "1.5", "99999999999999999999"));
 
     private static byte[] Payload(ArgumentPool pool, byte[][] payloads)
     {

@@ -25,7 +25,8 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         ("they are for the nodes of a cluster", ["cluster", "asking", "readonly", "readwrite", "restore-asking", "clusterscan", "trimslots"]),
         ("servers send them to each other", ["replconf", "client|routed"]),
         ("backups send them", ["checkpoint|commit", "checkpoint|help", "checkpoint|mark", "checkpoint|nodes"]),
-        ("they write files, and the reply depends on a save that is still running", ["bgsave", "bgrewriteaof", "waitaof", "config|rewrite", "acl|save", "acl|load"]),
+        ("they write files, and the reply depends on a save that is still running",
+            ["bgsave", "bgrewriteaof", "waitaof", "config|rewrite", "acl|save", "acl|load"]),
         ("no module can be loaded", ["module|load", "module|loadex", "module|unload"]),
         ("its lines have times and addresses", ["monitor"]),
         ("it tells of failovers, which a single server does not have", ["client|maint_notifications"]),
@@ -63,18 +64,21 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
     {
         SessionOptions options = new(HasShards: true) { HasNewerCommands = true };
         HashSet<CommandRow?> drawn =
-            [.. Enumerable.Range(1, 400).SelectMany(seed => SessionGenerator.Draw(seed, options)).SelectMany(step => step.Requests).Select(DocumentedDifferences.RowOf)];
+            [.. Enumerable.Range(1, 400).SelectMany(seed => SessionGenerator.Draw(seed, options)).SelectMany(step => step.Requests)
+                .Select(DocumentedDifferences.RowOf)];
         HashSet<string> listed = [.. NotDrawn.SelectMany(group => group.Rows)];
 
         Assert.Equal("", string.Join(' ', CommandTable.Default.RowsAndSubcommands
-            .Where(row => row.Handler is not null && drawn.Contains(row) == (listed.Contains(row.FullName) || row.Parent?.Name == "cluster" || row.Module is not null))
+            .Where(row => row.Handler is not null
+                && drawn.Contains(row) == (listed.Contains(row.FullName) || row.Parent?.Name == "cluster" || row.Module is not null))
             .Select(row => row.FullName)));
     }
 
     private void Compare(int port, SessionOptions options)
     {
         using RealRedis redis = new();
-        (int first, int count) = (DifferentialTest.Setting("DIFFERENTIAL_FIRST_SESSION", 1), DifferentialTest.Setting("DIFFERENTIAL_SESSIONS", SessionsDefault));
+        (int first, int count) = (DifferentialTest.Setting("DIFFERENTIAL_FIRST_SESSION", 1),
+            DifferentialTest.Setting("DIFFERENTIAL_SESSIONS", SessionsDefault));
         Dictionary<string, string> failures = [];
         (int sessions, int requests) = (0, 0);
         for (int seed = first; seed < first + count && failures.Count < FailuresShownMax; seed++)

@@ -17,7 +17,8 @@ internal sealed class ShardsCommandGenerator(int seed)
     public List<Step> Steps(int count) =>
     [
         .. new CommandGenerator(seed, [
-            .. StringGenerators.All, .. BitmapGenerators.All, .. KeyGenerators.All, .. ListGenerators.All, .. SetGenerators.All, .. SortedSetGenerators.All, .. HashGenerators.All,
+            .. StringGenerators.All, .. BitmapGenerators.All, .. KeyGenerators.All, .. ListGenerators.All, .. SetGenerators.All, .. SortedSetGenerators.All,
+            .. HashGenerators.All,
             .. StreamGenerators.All, .. HyperLogLogGenerators.All, .. GeoGenerators.All, .. OddArgumentGenerators.All]).Steps(count)
             .Where(step => !step.Requests.Any(request => Others.Contains(request.Name)))
             .Select(Together),

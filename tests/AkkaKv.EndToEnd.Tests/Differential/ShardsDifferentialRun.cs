@@ -24,7 +24,8 @@ internal sealed class ShardsDifferentialRun(int redisPort, int routerPort, int r
         List<Request> first = [Request.Of("FLUSHALL"), Request.Of("HELLO", $"{respVersion}")];
         redis.Execute(first);
         router.Execute(first);
-        return steps.Select(step => Difference(redis, router, step.Requests)).FirstOrDefault(difference => difference is not null) ?? DataDifference(redis, router);
+        return steps.Select(step => Difference(redis, router, step.Requests)).FirstOrDefault(difference => difference is not null)
+            ?? DataDifference(redis, router);
     }
 
     private string? Difference(RawConnection redis, RawConnection router, IReadOnlyList<Request> requests)

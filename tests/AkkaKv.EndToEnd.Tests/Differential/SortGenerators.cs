@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws SORT in all forms, and commands that fill the keys that it sorts and looks up. Equal text weights are avoided, because Redis's sort is unstable. So are numbers that overflow a double: Redis 7.0 does not clear errno, and then refuses the next SORT too.</summary>
+/// <summary>
+/// Draws SORT in all forms, and commands that fill the keys that it sorts and looks up. Equal text weights are avoided, because Redis's sort is unstable. So
+/// are numbers that overflow a double: Redis 7.0 does not clear errno, and then refuses the next SORT too.
+/// </summary>
 internal static class SortGenerators
 {
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =
@@ -11,7 +14,8 @@ internal static class SortGenerators
         pool => [pool.Word("LPUSH"), Source(pool, "l"), .. Elements(pool)],
         pool => [pool.Word("SADD"), Source(pool, "s"), .. Elements(pool)],
         pool => [pool.Word("SADD"), Source(pool, "i"), .. StringGenerators.Several(pool, () => pool.Number(-20, 20))],
-        pool => [pool.Word("ZADD"), Source(pool, "z"), pool.Number(-9, 9), Long(pool), pool.Number(-9, 9), Long(pool), .. StringGenerators.Several(pool, () => pool.Number(-9, 9), () => Element(pool))],
+        pool => [pool.Word("ZADD"), Source(pool, "z"), pool.Number(-9, 9), Long(pool), pool.Number(-9, 9), Long(pool),
+            .. StringGenerators.Several(pool, () => pool.Number(-9, 9), () => Element(pool))],
         pool => [pool.Word("SET"), Weight(pool), pool.Chance(97) ? pool.Number(-1000, 1000) : pool.Chance(90) ? Float(pool) : ArgumentPool.Bytes("5\05")],
         pool => [pool.Word("SET"), Weight(pool), pool.Chance(97) ? Text(pool) : pool.OddNumber()],
         pool => [pool.Word("MSET"), .. Weights()],

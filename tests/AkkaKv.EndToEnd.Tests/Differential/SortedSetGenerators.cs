@@ -7,15 +7,18 @@ internal static class SortedSetGenerators
 {
     private static readonly string[] Scores =
     [
-        "0", "1", "-1", "1.5", "-2.25", "3", "3", "10", "1e3", "-1E-2", "0.1", "inf", "-inf", "+inf", "infinity", "-0", "5.", ".5", "0x1p4", "0x.8p1", "1e300", "1e17",
+        "0", "1", "-1", "1.5", "-2.25", "3", "3", "10", "1e3", "-1E-2", "0.1", "inf", "-inf", "+inf", "infinity", "-0", "5.", ".5", "0x1p4", "0x.8p1",
+        "1e300", "1e17",
         "4503599627370497", "4611686018427387904", "9e18", "-9.1e18", "123456789.123456789", "1e-5", "1e-320", "3.0000000000000004",
     ];
 
-    private static readonly string[] WrongScores = ["nan", "", " 1", "1 ", "1e400", "-1e400", "1e-400", "abc", "0x", "+", "--1", "1e", "infinit", "(1", "1_0", "nan(1)"];
+    private static readonly string[] WrongScores = ["nan", "", " 1", "1 ", "1e400", "-1e400", "1e-400", "abc", "0x", "+", "--1", "1e", "infinit", "(1",
+        "1_0", "nan(1)"];
 
     private static readonly string[] Limits =
     [
-        "-inf", "+inf", "inf", "(1", "(3", "(-inf", "(inf", "0", "1", "3", "10", "(10", "-2.25", "(1.5", "1e400", "-1e400", " 1", "(", "", "0x10", "( 1", "1000",
+        "-inf", "+inf", "inf", "(1", "(3", "(-inf", "(inf", "0", "1", "3", "10", "(10", "-2.25", "(1.5", "1e400", "-1e400", " 1", "(", "", "0x10",
+        "( 1", "1000",
         "-1000", "nan", "(nan", "1 ", "1a", "((1",
     ];
 
@@ -31,7 +34,8 @@ internal static class SortedSetGenerators
         pool => [pool.Word("ZADD"), pool.Key(), .. Elements(pool)],
         pool => [pool.Word("ZADD"), pool.Key(), .. pool.Chance(20) ? Many(pool) : Elements(pool)],
         pool => [pool.Word("ZADD"), LexKey(pool), .. StringGenerators.Several(pool, () => ArgumentPool.Bytes("0"), () => Name(pool))],
-        pool => [pool.Word("ZADD"), LexKey(pool), .. pool.Chance(5) ? ManyOfOneScore() : StringGenerators.Several(pool, () => ArgumentPool.Bytes("0"), () => Name(pool))],
+        pool => [pool.Word("ZADD"), LexKey(pool),
+            .. pool.Chance(5) ? ManyOfOneScore() : StringGenerators.Several(pool, () => ArgumentPool.Bytes("0"), () => Name(pool))],
         pool => [pool.Word("ZINCRBY"), pool.Key(), Score(pool), Member(pool)],
         pool => [pool.Word("ZREM"), pool.Key(), .. StringGenerators.Several(pool, () => Member(pool))],
         pool => [pool.Word("ZSCORE"), pool.Key(), Member(pool)],

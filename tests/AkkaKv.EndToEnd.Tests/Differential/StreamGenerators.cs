@@ -23,9 +23,11 @@ internal static class StreamGenerators
         pool => [pool.Word("XRANGE"), Key(pool), Start(pool), End(pool), .. Count(pool)],
         pool => [pool.Word("XREVRANGE"), Key(pool), End(pool), Start(pool), .. Count(pool)],
         pool => [pool.Word("XREAD"), .. Count(pool), .. Streams(pool, "$")],
-        pool => [pool.Word("XREAD"), .. pool.Chance(20) ? [Text("NOACK")] : pool.Chance(20) ? [Text("BLOCK"), Text("-1")] : Array.Empty<byte[]>(), .. Streams(pool, "$")],
+        pool => [pool.Word("XREAD"), .. pool.Chance(20) ? [Text("NOACK")] : pool.Chance(20) ? [Text("BLOCK"), Text("-1")] : Array.Empty<byte[]>(),
+            .. Streams(pool, "$")],
         pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), .. Count(pool), .. Streams(pool, ">")],
-        pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), .. pool.Chance(30) ? [pool.Word("NOACK")] : Array.Empty<byte[]>(), .. OneStream(pool)],
+        pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), .. pool.Chance(30) ? [pool.Word("NOACK")] : Array.Empty<byte[]>(),
+            .. OneStream(pool)],
         pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), .. Count(pool), .. OneStream(pool)],
         pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), .. Count(pool), .. OneStream(pool)],
         pool => [pool.Word("XACK"), Key(pool), Group(pool), .. StringGenerators.Several(pool, () => Id(pool))],
@@ -36,8 +38,10 @@ internal static class StreamGenerators
         pool => [pool.Word("XGROUP"), pool.Word(pool.Chance(60) ? "CREATECONSUMER" : "DELCONSUMER"), Key(pool), Group(pool), Consumer(pool)],
         pool => [pool.Word("XPENDING"), Key(pool), Group(pool), .. PendingOptions(pool)],
         pool => [pool.Word("XPENDING"), Key(pool), Group(pool), .. PendingOptions(pool)],
-        pool => [pool.Word("XCLAIM"), Key(pool), Group(pool), Consumer(pool), Idle(pool), .. StringGenerators.Several(pool, () => Id(pool)), .. ClaimOptions(pool)],
-        pool => [pool.Word("XCLAIM"), Key(pool), Group(pool), Consumer(pool), Idle(pool), .. StringGenerators.Several(pool, () => Id(pool)), .. ClaimOptions(pool)],
+        pool => [pool.Word("XCLAIM"), Key(pool), Group(pool), Consumer(pool), Idle(pool), .. StringGenerators.Several(pool, () => Id(pool)),
+            .. ClaimOptions(pool)],
+        pool => [pool.Word("XCLAIM"), Key(pool), Group(pool), Consumer(pool), Idle(pool), .. StringGenerators.Several(pool, () => Id(pool)),
+            .. ClaimOptions(pool)],
         pool => [pool.Word("XAUTOCLAIM"), Key(pool), Group(pool), Consumer(pool), Idle(pool), Start(pool), .. AutoClaimOptions(pool)],
         pool => [pool.Word("XINFO"), pool.Word("STREAM"), Key(pool), .. InfoOptions(pool)],
         pool => [pool.Word("XINFO"), pool.Word("GROUPS"), Key(pool)],
@@ -60,19 +64,24 @@ internal static class StreamGenerators
         pool => [pool.Word("XNACK"), Key(pool), Group(pool), pool.Word(pool.Pick<string>("SILENT", "FAIL", "FATAL")), .. IdList(pool), .. NackOptions(pool)],
         pool => [pool.Word("XNACK"), Key(pool), Group(pool), pool.Word("FAIL"), .. NackOptions(pool), .. IdList(pool)],
         pool => [pool.Word("XREAD"), .. Count(pool), .. Streams(pool, "+")],
-        pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), pool.Word("CLAIM"), Idle(pool), .. Count(pool), .. Streams(pool, ">")],
-        pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), pool.Word("CLAIM"), Idle(pool), pool.Word("NOACK"), .. OneStream(pool)],
+        pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), pool.Word("CLAIM"), Idle(pool), .. Count(pool),
+            .. Streams(pool, ">")],
+        pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), pool.Word("CLAIM"), Idle(pool), pool.Word("NOACK"),
+            .. OneStream(pool)],
         pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), pool.Word("CLAIM"), Idle(pool), .. Count(pool), .. OneStream(pool)],
     ];
 
     /// <summary>
-    /// Idempotent XADD, on keys of its own. Their ids lie in the future, so "*" does not take the clock and nothing expires. That holds only if the commands are sent as drawn.
+    /// Idempotent XADD, on keys of its own. Their ids lie in the future, so "*" does not take the clock and nothing expires. That holds only if the commands
+    /// are sent as drawn.
     /// </summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Idempotent =
     [
         pool => [Text("XADD"), Text("p"), Text($"{FutureMs}-*"), Text("f"), Text("v")],
-        pool => [Text("XADD"), FutureKey(pool), Text("NOMKSTREAM"), pool.Word("IDMP"), Name(pool), Name(pool), Text(pool.Chance(95) ? "*" : "5-*"), Text("f"), pool.Value()],
-        pool => [Text("XADD"), FutureKey(pool), Text("NOMKSTREAM"), pool.Word("IDMP"), Name(pool), Name(pool), Text("MAXLEN"), pool.Number(0, 20), Text("*"), Text("f"), Text("v")],
+        pool => [Text("XADD"), FutureKey(pool), Text("NOMKSTREAM"), pool.Word("IDMP"), Name(pool), Name(pool), Text(pool.Chance(95) ? "*" : "5-*"), Text("f"),
+            pool.Value()],
+        pool => [Text("XADD"), FutureKey(pool), Text("NOMKSTREAM"), pool.Word("IDMP"), Name(pool), Name(pool), Text("MAXLEN"), pool.Number(0, 20), Text("*"),
+            Text("f"), Text("v")],
         pool => [Text("XADD"), FutureKey(pool), Text("NOMKSTREAM"), pool.Word("IDMPAUTO"), Name(pool), Text("*"), Name(pool), Text("v"), Name(pool), Text("v")],
         pool => [Text("XIDMPRECORD"), FutureKey(pool), Name(pool), Name(pool), Text($"{FutureMs}-{pool.Random.Next(20)}")],
         pool => pool.Chance(20) ? [Text("XCFGSET"), FutureKey(pool), .. Limits(pool)] : [Text("XINFO"), Text("STREAM"), FutureKey(pool)],
@@ -96,7 +105,10 @@ internal static class StreamGenerators
     }
 
     private static IEnumerable<byte[]> NackOptions(ArgumentPool pool) =>
-        [.. pool.Chance(40) ? [pool.Word("FORCE")] : Array.Empty<byte[]>(), .. pool.Chance(20) ? [pool.Word("RETRYCOUNT"), pool.Number(-1, 9)] : Array.Empty<byte[]>()];
+    [
+        .. pool.Chance(40) ? [pool.Word("FORCE")] : Array.Empty<byte[]>(),
+        .. pool.Chance(20) ? [pool.Word("RETRYCOUNT"), pool.Number(-1, 9)] : Array.Empty<byte[]>(),
+    ];
 
     private static byte[] Text(string text) => ArgumentPool.Bytes(text);
 
@@ -221,7 +233,8 @@ internal static class StreamGenerators
     }
 
     /// <summary>Nothing here is ever a hundred seconds old, but for what IDLE and TIME made so.</summary>
-    private static byte[] Idle(ArgumentPool pool) => Text(pool.Chance(90) ? pool.Pick<string>("0", "0", "-5", "100000", "1000000000") : pool.Pick<string>("abc", "1.5", ""));
+    private static byte[] Idle(ArgumentPool pool) =>
+        Text(pool.Chance(90) ? pool.Pick<string>("0", "0", "-5", "100000", "1000000000") : pool.Pick<string>("abc", "1.5", ""));
 
     private static IEnumerable<byte[]> ClaimOptions(ArgumentPool pool)
     {

@@ -6,14 +6,16 @@ using AkkaKv.Tests.Commands.Harness;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>
-/// Client-side caching of three connections (two speak RESP3, one RESP2) at random, against a real redis-server: what every connection receives after every command must be the same.
+/// Client-side caching of three connections (two speak RESP3, one RESP2) at random, against a real redis-server: what every connection receives after every
+/// command must be the same.
 /// </summary>
 public sealed class TrackingDifferentialTests
 {
     private const int CommandsPerSeed = 1500;
     private const int Clients = 3;
 
-    private static readonly string[] Options = ["BCAST", "OPTIN", "OPTOUT", "NOLOOP", "PREFIX k", "PREFIX k1", "PREFIX x", "REDIRECT {2}", "REDIRECT 999999", "REDIRECT abc", "nonsense"];
+    private static readonly string[] Options = ["BCAST", "OPTIN", "OPTOUT", "NOLOOP", "PREFIX k", "PREFIX k1", "PREFIX x", "REDIRECT {2}", "REDIRECT 999999",
+        "REDIRECT abc", "nonsense"];
 
     [RequiresProgramTheory("redis-server")]
     [InlineData(1)]
@@ -35,7 +37,8 @@ public sealed class TrackingDifferentialTests
             List<string> actual = ours.Do(client, line);
             Assert.True(
                 expected.SequenceEqual(actual),
-                $"Seed {seed}:\n  {string.Join("\n  ", told.TakeLast(25))}\nredis-server:\n  {string.Join("\n  ", expected)}\nakkakv:\n  {string.Join("\n  ", actual)}");
+                $"Seed {seed}:\n  {string.Join("\n  ", told.TakeLast(25))}\nredis-server:\n  {string.Join("\n  ", expected)}\nakkakv:\n  "
+                    + $"{string.Join("\n  ", actual)}");
         }
     }
 
@@ -114,7 +117,8 @@ public sealed class TrackingDifferentialTests
         public RedisSide(RealRedis redis)
         {
             _connections = [.. Enumerable.Range(0, Clients).Select(_ => redis.Connect())];
-            _ids = [.. _connections.Select(connection => long.Parse(Encoding.ASCII.GetString(connection.Execute([Request.Of("CLIENT", "ID")])[0]).Trim(':', '\r', '\n')))];
+            _ids = [.. _connections.Select(
+                connection => long.Parse(Encoding.ASCII.GetString(connection.Execute([Request.Of("CLIENT", "ID")])[0]).Trim(':', '\r', '\n')))];
         }
 
         public List<string> Do(int client, string line)
@@ -141,7 +145,9 @@ public sealed class TrackingDifferentialTests
             return value;
         }
 
-        /// <summary>The pushes that the connection has received. It is drained with a CLIENT command, because only those leave CLIENT CACHING in force.</summary>
+        /// <summary>
+        /// The pushes that the connection has received. It is drained with a CLIENT command, because only those leave CLIENT CACHING in force.
+        /// </summary>
         private List<string> Drain(int client, string line)
         {
             List<string> heard = [];

@@ -17,7 +17,8 @@ public sealed class VectorSetDifferentialTests
     private static readonly (string Key, string Before, string After)[] Sets =
         [("q8", "", ""), ("f32", "", "NOQUANT M 4"), ("bin", "", "BIN"), ("reduced", "REDUCE 5", "NOQUANT")];
 
-    private static readonly string[] Operands = [".n", ".s", ".a", ".z", ".missing", "1", "-2", "2.5", "'x'", "'xy'", "\"3\"", "[1, 'xy', 3]", "(.n % 2)", "(!.s)"];
+    private static readonly string[] Operands = [".n", ".s", ".a", ".z", ".missing", "1", "-2", "2.5", "'x'", "'xy'", "\"3\"", "[1, 'xy', 3]",
+        "(.n % 2)", "(!.s)"];
     private static readonly string[] Operators = ["and", "||", "==", "!=", "<", ">=", "in", "+", "-", "*", "/", "**"];
 
     private static readonly string[] Mistakes =
@@ -179,7 +180,8 @@ public sealed class VectorSetDifferentialTests
                 AssertAlike(expected, actual, ["VEMB", key, element.Text]);
             }
 
-            Assert.All((RawConnection[])[expected, actual], server => Assert.Equal(5, server.Ask("VSIM", key, "ELE", elements[0].Text, "COUNT", "5").Items.Count));
+            Assert.All(
+                (RawConnection[])[expected, actual], server => Assert.Equal(5, server.Ask("VSIM", key, "ELE", elements[0].Text, "COUNT", "5").Items.Count));
         }
     }
 
@@ -187,7 +189,8 @@ public sealed class VectorSetDifferentialTests
     private static string[] Descriptions(RawConnection connection, string[] names)
     {
         const int Categories = 6;
-        return [.. connection.Ask(["COMMAND", "INFO", .. names]).Items.Select(command => string.Join(' ', command.Items.Where((_, index) => index != Categories)))];
+        return [.. connection.Ask(["COMMAND", "INFO", .. names]).Items.Select(command =>
+            string.Join(' ', command.Items.Where((_, index) => index != Categories)))];
     }
 
     private static void AssertAlike(RawConnection expected, RawConnection actual, string[] request)

@@ -21,7 +21,8 @@ public sealed class DownedNodeTests
         try
         {
             await Eventually.TrueAsync("the cluster's word that the node has left", () => Task.FromResult(
-                cluster.SentinelPorts.All(port => File.ReadAllText(Path.Combine(cluster.Directory, $"sentinel-{port}.log")).Contains($":{replica + 20} has left the cluster"))));
+                cluster.SentinelPorts.All(
+                    port => File.ReadAllText(Path.Combine(cluster.Directory, $"sentinel-{port}.log")).Contains($":{replica + 20} has left the cluster"))));
         }
         finally
         {
@@ -29,9 +30,11 @@ public sealed class DownedNodeTests
         }
 
         await Eventually.TrueAsync("the node as a member again", () => Task.FromResult(cluster.SentinelPorts.All(port =>
-            File.ReadAllText(Path.Combine(cluster.Directory, $"sentinel-{port}.log")).Split($":{replica + 20} has left the cluster")[^1].Contains($":{replica + 20} with roles"))));
+            File.ReadAllText(Path.Combine(cluster.Directory, $"sentinel-{port}.log"))
+                .Split($":{replica + 20} has left the cluster")[^1].Contains($":{replica + 20} with roles"))));
         await Eventually.TrueAsync("its link to a master", async () =>
-            await RespConnection.InfoAsync(replica, "replication", "role") == "master" || await RespConnection.InfoAsync(replica, "replication", "master_link_status") == "up");
+            await RespConnection.InfoAsync(replica, "replication", "role") == "master"
+                || await RespConnection.InfoAsync(replica, "replication", "master_link_status") == "up");
         Assert.Equal(before, await RespConnection.InfoAsync(replica, "server", "run_id"));
         Assert.Equal("value", (await RespConnection.OnceAsync(replica, "GET", "key")).Text);
     }

@@ -4,7 +4,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>Clients that get the master from a sentinel, as most libraries do: before each request they check whether the connection is closed, and if so ask again. A planned failover must fail none of their requests.</summary>
+/// <summary>
+/// Clients that get the master from a sentinel, as most libraries do: before each request they check whether the connection is closed, and if so ask again. A
+/// planned failover must fail none of their requests.
+/// </summary>
 public sealed class LateClientsTests
 {
     private const int Clients = 6;
@@ -18,7 +21,8 @@ public sealed class LateClientsTests
         // A handover fails between a node that has learned the id and one that has not.
         foreach (int port in cluster.DataPorts)
         {
-            await Eventually.TrueAsync("the cluster id", async () => await RespConnection.InfoAsync(port, "replication", "cluster_id") is { } id && ClusterIds.IsId(id));
+            await Eventually.TrueAsync(
+                "the cluster id", async () => await RespConnection.InfoAsync(port, "replication", "cluster_id") is { } id && ClusterIds.IsId(id));
         }
 
         using var end = new CancellationTokenSource();
@@ -26,7 +30,8 @@ public sealed class LateClientsTests
         for (int change = 0; change < 6; change++)
         {
             int old = 0;
-            await Eventually.TrueAsync("two replicas", async () => await RespConnection.InfoAsync(old = await cluster.MasterPortAsync(), "replication", "connected_slaves") == "2");
+            await Eventually.TrueAsync(
+                "two replicas", async () => await RespConnection.InfoAsync(old = await cluster.MasterPortAsync(), "replication", "connected_slaves") == "2");
             await Eventually.TrueAsync("a failover that begins", async () => (await RespConnection.OnceAsync(old, "FAILOVER")).Text == "OK");
             await cluster.MasterOtherThanAsync(old);
             await Task.Delay(300);

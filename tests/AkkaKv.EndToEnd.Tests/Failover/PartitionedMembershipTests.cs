@@ -47,7 +47,8 @@ public sealed class PartitionedMembershipTests : IDisposable
         await AllAreMembersAsync();
         Assert.Equal("value", (await client.CallAsync("GET", "key")).Text);
         Assert.Equal(history, await RespConnection.InfoAsync(_ports + Master, "replication", "master_replid"));
-        await Eventually.TrueAsync("a write under a new lease", async () => (await RespConnection.OnceAsync(_ports + Router, "SET", "key", "next")).Text == "OK", Patience);
+        await Eventually.TrueAsync(
+            "a write under a new lease", async () => (await RespConnection.OnceAsync(_ports + Router, "SET", "key", "next")).Text == "OK", Patience);
         Assert.DoesNotContain(Rejoins, _nodes[1].Output + _nodes[2].Output);
     }
 
@@ -58,21 +59,24 @@ public sealed class PartitionedMembershipTests : IDisposable
 
         _links.Cut([Announced(Master)], [Announced(Router), Announced(1)]);
         _nodes[2].Kill();
-        await Eventually.TrueAsync("the dead node's removal", () => Task.FromResult(Downed().Contains($":{Announced(2)}:", StringComparison.Ordinal)), Patience);
+        await Eventually.TrueAsync(
+            "the dead node's removal", () => Task.FromResult(Downed().Contains($":{Announced(2)}:", StringComparison.Ordinal)), Patience);
         _links.Heal();
         await _nodes[Master].LineAsync($":{Announced(2)} has left the cluster", Patience);
 
         Assert.All((int[])[0, 1, Master, Router], node => Assert.DoesNotContain($":{Announced(node)}:", Downed()));
     }
 
-    private string Downed() => string.Concat(_nodes.SelectMany(node => node.Output.Split('\n')).Where(line => line.Contains("No member reaches", StringComparison.Ordinal)));
+    private string Downed() =>
+        string.Concat(_nodes.SelectMany(node => node.Output.Split('\n')).Where(line => line.Contains("No member reaches", StringComparison.Ordinal)));
 
     /// <summary>Waits until each node's latest log line about every other node reports it as a member.</summary>
     private Task AllAreMembersAsync() => Eventually.TrueAsync("one cluster", () => Task.FromResult(Enumerable.Range(0, NodeCount).All(node =>
     {
         string log = _nodes[node].Output;
         int LastAt(string text) => log.LastIndexOf(text, StringComparison.Ordinal);
-        return Enumerable.Range(0, NodeCount).All(other => other == node || LastAt($":{Announced(other)} with roles") > Math.Max(LastAt($":{Announced(other)} has left"), LastAt(Rejoins)));
+        return Enumerable.Range(0, NodeCount)
+            .All(other => other == node || LastAt($":{Announced(other)} with roles") > Math.Max(LastAt($":{Announced(other)} has left"), LastAt(Rejoins)));
     })), Patience);
 
     private int Announced(int node) => _ports + NodeCount + node;
@@ -85,13 +89,15 @@ public sealed class PartitionedMembershipTests : IDisposable
         {
             Master => ["roles=data", $"gateway.port={_ports + node}", "persistence.save=", "persistence.appendonly=off"],
             Router => ["roles=gateway", $"router.port={_ports + node}", $"router.sentinels=127.0.0.1:{_ports + 1}"],
-            _ => ["roles=sentinel", $"sentinel.port={_ports + node}", "sentinel.voters=n0,n1,n2", "sentinel.masters.mymaster.host=127.0.0.1", $"sentinel.masters.mymaster.port={_ports + Master}"],
+            _ => ["roles=sentinel", $"sentinel.port={_ports + node}", "sentinel.voters=n0,n1,n2", "sentinel.masters.mymaster.host=127.0.0.1",
+                $"sentinel.masters.mymaster.port={_ports + Master}"],
         };
         string[] common =
         [
             $"name=n{node}", $"data-dir={_directory.FullName}", $"cluster.port={clusterPort}", $"cluster.announce-port={Announced(node)}",
             $"cluster.seeds=127.0.0.1:{Announced(0)}", "cluster.secret=known to all of them",
         ];
-        return TestProcess.AkkaKv(["node", "--set", "akka.cluster.split-brain-resolver.stable-after=3s", .. common.Concat(own).SelectMany(setting => (string[])["--set", $"akkakv.{setting}"])]);
+        return TestProcess.AkkaKv(["node", "--set", "akka.cluster.split-brain-resolver.stable-after=3s",
+            .. common.Concat(own).SelectMany(setting => (string[])["--set", $"akkakv.{setting}"])]);
     }
 }

@@ -17,7 +17,8 @@ public sealed class QuorumDiskTests
         foreach (var (port, name) in new[] { (replica, "cluster.json"), (sentinel, "members") })
         {
             var path = await Eventually.ResultAsync(name, () => Task.FromResult(
-                Directory.GetFiles(cluster.Directory, name, SearchOption.AllDirectories).SingleOrDefault(file => file.Contains($"-{port}/", StringComparison.Ordinal))));
+                Directory.GetFiles(cluster.Directory, name, SearchOption.AllDirectories)
+                    .SingleOrDefault(file => file.Contains($"-{port}/", StringComparison.Ordinal))));
             await KillAsync(port);
             File.Delete(path);
             disk.Fail("write", $"*/{name}*");

@@ -2,7 +2,9 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>The first seed node forms its own cluster if it starts while no peer is reachable. When the peers are reachable again, the two clusters must become one.</summary>
+/// <summary>
+/// The first seed node forms its own cluster if it starts while no peer is reachable. When the peers are reachable again, the two clusters must become one.
+/// </summary>
 public sealed class SecondClusterTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

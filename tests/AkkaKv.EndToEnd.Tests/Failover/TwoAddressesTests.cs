@@ -18,7 +18,8 @@ public sealed class TwoAddressesTests
             int old = await cluster.MasterPortAsync();
             await Eventually.TrueAsync("two replicas", async () => await RespConnection.InfoAsync(old, "replication", "connected_slaves") == "2");
             int successor = await PlannedFailover.RunAsync(cluster.SentinelPorts[0], "mymaster");
-            await Eventually.TrueAsync("the old master as a replica", async () => await RespConnection.InfoAsync(successor, "replication", "connected_slaves") == "2");
+            await Eventually.TrueAsync(
+                "the old master as a replica", async () => await RespConnection.InfoAsync(successor, "replication", "connected_slaves") == "2");
             await Eventually.TrueAsync("a write", async () => (await client.CallAsync("SET", "round", $"{round}")).Text == "OK");
         }
 

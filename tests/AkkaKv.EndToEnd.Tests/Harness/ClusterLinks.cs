@@ -5,7 +5,9 @@ using AkkaKv.Actors.Remoting;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>A proxy for the cluster ports of nodes on loopback, which can cut links between them. It identifies a node by the announced port in its greeting.</summary>
+/// <summary>
+/// A proxy for the cluster ports of nodes on loopback, which can cut links between them. It identifies a node by the announced port in its greeting.
+/// </summary>
 public sealed class ClusterLinks : IDisposable
 {
     private const int GreetingLengthMax = 2_048;

@@ -31,7 +31,8 @@ public sealed class DataNode : IDisposable
     public static Task<DataNode> StartAtAsync(int port, params string[] sets) => StartAsync(new Dictionary<string, string>(), port, sets);
 
     /// <summary>The same with variables added to its environment.</summary>
-    public static Task<DataNode> StartAsync(IReadOnlyDictionary<string, string> environment, params string[] sets) => StartAsync(environment, FreePorts.One(), sets);
+    public static Task<DataNode> StartAsync(IReadOnlyDictionary<string, string> environment, params string[] sets) =>
+        StartAsync(environment, FreePorts.One(), sets);
 
     private static async Task<DataNode> StartAsync(IReadOnlyDictionary<string, string> environment, int port, string[] sets)
     {

@@ -1,7 +1,8 @@
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
 /// <summary>
-/// Makes fsync, write or rename fail for chosen files of real processes, below the runtime: failing-disk.c is compiled and preloaded. One process serves any number of cases.
+/// Makes fsync, write or rename fail for chosen files of real processes, below the runtime: failing-disk.c is compiled and preloaded. One process serves any
+/// number of cases.
 /// </summary>
 public sealed class FailingDisk : IDisposable
 {
@@ -25,7 +26,8 @@ public sealed class FailingDisk : IDisposable
     public static async Task<FailingDisk> CreateAsync()
     {
         var disk = new FailingDisk();
-        var (code, output) = await TestProcess.RunAsync("cc", "-shared", "-fPIC", "-o", disk.Library, Path.Combine(AppContext.BaseDirectory, "Harness", "failing-disk.c"), "-ldl");
+        var (code, output) = await TestProcess.RunAsync(
+            "cc", "-shared", "-fPIC", "-o", disk.Library, Path.Combine(AppContext.BaseDirectory, "Harness", "failing-disk.c"), "-ldl");
         Assert.True(code == 0, output);
         return disk;
     }

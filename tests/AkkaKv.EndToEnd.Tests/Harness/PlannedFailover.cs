@@ -6,8 +6,9 @@ namespace AkkaKv.EndToEnd.Tests.Harness;
 public static class PlannedFailover
 {
     /// <summary>
-    /// Returns the new master's port when the failover has ended. OK only means that one has begun: a master keeps its role if its successor does not catch up within a
-    /// second, or if only one of the two has learned the id of a new cluster. The order is then repeated, but never while a failover runs, which could cause a second one.
+    /// Returns the new master's port when the failover has ended. OK only means that one has begun: a master keeps its role if its successor does not catch up
+    /// within a second, or if only one of the two has learned the id of a new cluster. The order is then repeated, but never while a failover runs, which could
+    /// cause a second one.
     /// </summary>
     public static async Task<int> RunAsync(int sentinel, string name, params string[] options)
     {

@@ -3,7 +3,10 @@ using AkkaKv.EndToEnd.Tests.Clients;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>A test that runs a script with the system's Python, for which Debian has packages of client libraries. Without the module it is skipped, and the reason names it.</summary>
+/// <summary>
+/// A test that runs a script with the system's Python, for which Debian has packages of client libraries. Without the module it is skipped, and the reason
+/// names it.
+/// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class RequiresPythonAttribute : FactAttribute
 {

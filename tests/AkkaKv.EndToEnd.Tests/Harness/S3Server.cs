@@ -60,7 +60,8 @@ public sealed class S3Server : IDisposable
 
     /// <summary>A client with all rights.</summary>
     public AmazonS3Client Connect() =>
-        new(new BasicAWSCredentials(AccessKey, SecretKey), new AmazonS3Config { ServiceURL = Endpoint, AuthenticationRegion = Region, ForcePathStyle = true, MaxErrorRetry = 0 });
+        new(new BasicAWSCredentials(AccessKey, SecretKey),
+            new AmazonS3Config { ServiceURL = Endpoint, AuthenticationRegion = Region, ForcePathStyle = true, MaxErrorRetry = 0 });
 
     /// <summary>Kills it and starts it with the same files and port, without waiting for it.</summary>
     public void Restart()
@@ -76,9 +77,11 @@ public sealed class S3Server : IDisposable
         _directory.Dispose();
     }
 
-    internal S3Store OpenStore(string url, string secretKey = SecretKey, TimeSpan? timeout = null) => S3Store.Open(url, Endpoint, new BasicAWSCredentials(AccessKey, secretKey), Region, timeout);
+    internal S3Store OpenStore(string url, string secretKey = SecretKey, TimeSpan? timeout = null) =>
+        S3Store.Open(url, Endpoint, new BasicAWSCredentials(AccessKey, secretKey), Region, timeout);
 
     private TestProcess Launch() => TestProcess.Start(
-        "env", $"HOME={_directory.FullName}", $"MINIO_ROOT_USER={AccessKey}", $"MINIO_ROOT_PASSWORD={SecretKey}", "MINIO_UPDATE=off", "MINIO_CALLHOME_ENABLE=off", "MINIO_BROWSER=off",
+        "env", $"HOME={_directory.FullName}", $"MINIO_ROOT_USER={AccessKey}", $"MINIO_ROOT_PASSWORD={SecretKey}", "MINIO_UPDATE=off",
+        "MINIO_CALLHOME_ENABLE=off", "MINIO_BROWSER=off",
         Program, "server", "--quiet", "--address", $"127.0.0.1:{_port}", Path.Combine(_directory.FullName, "data"));
 }

@@ -5,7 +5,9 @@ using System.Text;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>A private syslog socket for one test. The programs that it starts get their own /dev, and find it at /dev/log. Needs permission to create a mount namespace.</summary>
+/// <summary>
+/// A private syslog socket for one test. The programs that it starts get their own /dev, and find it at /dev/log. Needs permission to create a mount namespace.
+/// </summary>
 public sealed class SystemLog : IDisposable
 {
     /// <summary>$0 is the directory of the new /dev, and the remaining arguments are the command.</summary>
@@ -45,7 +47,8 @@ public sealed class SystemLog : IDisposable
 
     /// <summary>Waits for a line with the text, and returns it as the program has sent it.</summary>
     public Task<string> LineAsync(string text) =>
-        Eventually.ResultAsync($"a line with '{text}' in the system's log", () => Task.FromResult(_lines.FirstOrDefault(line => line.Contains(text, StringComparison.Ordinal))));
+        Eventually.ResultAsync(
+            $"a line with '{text}' in the system's log", () => Task.FromResult(_lines.FirstOrDefault(line => line.Contains(text, StringComparison.Ordinal))));
 
     /// <inheritdoc/>
     public void Dispose()
@@ -66,7 +69,8 @@ public sealed class SystemLog : IDisposable
         try
         {
             using var log = new SystemLog(listens: false);
-            using Process process = Process.Start(new ProcessStartInfo("unshare", [.. Namespace, "sh", "-c", Start, log._devices.FullName, "true"]) { RedirectStandardError = true })!;
+            using Process process = Process.Start(
+                new ProcessStartInfo("unshare", [.. Namespace, "sh", "-c", Start, log._devices.FullName, "true"]) { RedirectStandardError = true })!;
             process.WaitForExit();
             return process.ExitCode == 0;
         }

@@ -23,10 +23,12 @@ internal static class Chart
     }
 
     /// <summary>The first group of each match.</summary>
-    public static string[] Find(string manifests, string pattern) => [.. Regex.Matches(manifests, pattern, RegexOptions.Multiline).Select(match => match.Groups[1].Value)];
+    public static string[] Find(string manifests, string pattern) =>
+        [.. Regex.Matches(manifests, pattern, RegexOptions.Multiline).Select(match => match.Groups[1].Value)];
 
     /// <summary>Moves a pod's volumes into a test's directory.</summary>
-    public static string Relocate(string text, TestDirectory root) => Regex.Replace(text, @"(?<![\w/])/(secrets|data|tmp)\b", match => root.FullName + match.Value);
+    public static string Relocate(string text, TestDirectory root) =>
+        Regex.Replace(text, @"(?<![\w/])/(secrets|data|tmp)\b", match => root.FullName + match.Value);
 
     public static string Write(TestDirectory root, string path, string text)
     {

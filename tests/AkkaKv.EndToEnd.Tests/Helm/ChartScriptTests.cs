@@ -91,7 +91,8 @@ public sealed class ChartScriptTests : IDisposable
     [RequiresProgram("sh", "timeout")]
     public async Task The_zone_is_the_label_or_else_the_listed_one_the_last_one_or_the_node()
     {
-        foreach (var (pod, zone) in new[] { ("POD_NODE=node2", "node2"), ("POD_ZONE=label", "label"), ("POD_NODE=node1", "listed"), ("POD_NODE=node2", "listed") })
+        foreach (var (pod,
+            zone) in new[] { ("POD_NODE=node2", "node2"), ("POD_ZONE=label", "label"), ("POD_NODE=node1", "listed"), ("POD_NODE=node2", "listed") })
         {
             using var node = Start($"{pod} start sentinel");
 
@@ -101,7 +102,8 @@ public sealed class ChartScriptTests : IDisposable
     }
 
     private TestProcess Start(string command) => TestProcess.Start(
-        "env", [$"PATH={_root.FullName}/chart:{Environment.GetEnvironmentVariable("PATH")}", "SENTINELS=s0 s1 s2", "POD_ZONE=", "POD_NODE=node1", .. command.Split(' ')]);
+        "env", [$"PATH={_root.FullName}/chart:{Environment.GetEnvironmentVariable("PATH")}", "SENTINELS=s0 s1 s2", "POD_ZONE=", "POD_NODE=node1",
+            .. command.Split(' ')]);
 
     private string Read(string path) => File.ReadAllText(Path.Combine(_root.FullName, path));
 

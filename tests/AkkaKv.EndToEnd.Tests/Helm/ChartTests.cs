@@ -48,7 +48,8 @@ public sealed class ChartTests
             Assert.Matches("redis-version = \"?8.8", check.Output);
         }
 
-        string Extract(string name) => root.Write($"{name}.conf", Chart.Relocate(Chart.Find(manifests, $@"^  {name}\.conf: \|\n((?:    .*\n|\n)*)").Single(), root));
+        string Extract(string name) =>
+            root.Write($"{name}.conf", Chart.Relocate(Chart.Find(manifests, $@"^  {name}\.conf: \|\n((?:    .*\n|\n)*)").Single(), root));
     }
 
     [RequiresProgramTheory("helm")]
@@ -93,7 +94,8 @@ public sealed class ChartTests
         Assert.Single((await RenderPodsAsync("data.appendfsync=always")).Except(before));
 
         static async Task<string[]> RenderPodsAsync(string values) => Chart.Find(
-            await Chart.RenderAsync("kv", $"--set={values}", "--show-only=templates/data.yaml", "--show-only=templates/sentinel.yaml", "--show-only=templates/router.yaml"),
+            await Chart.RenderAsync(
+                "kv", $"--set={values}", "--show-only=templates/data.yaml", "--show-only=templates/sentinel.yaml", "--show-only=templates/router.yaml"),
             @"^  template:((?:\n    .*)+)");
     }
 

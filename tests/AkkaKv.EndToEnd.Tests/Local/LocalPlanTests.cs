@@ -96,7 +96,8 @@ public sealed class LocalPlanTests : IDisposable
 
     private NodeSettings Settings(PlannedProcess process)
     {
-        LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, [_directory.Write(process.Name + ".conf", process.Hocon)], [], new Hashtable());
+        LoadedConfiguration loaded = ConfigurationLoader.Load(
+            SystemDisk.Instance, [_directory.Write(process.Name + ".conf", process.Hocon)], [], new Hashtable());
         Assert.Empty(loaded.Problems);
         return loaded.Settings!;
     }

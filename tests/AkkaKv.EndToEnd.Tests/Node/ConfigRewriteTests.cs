@@ -9,7 +9,8 @@ public sealed class ConfigRewriteTests
     public async Task Run_time_settings_survive_a_restart_after_CONFIG_REWRITE()
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
-        await OkAsync(node, "CONFIG", "SET", "maxmemory", "100mb", "notify-keyspace-events", "KEx", "timeout", "77", "client-output-buffer-limit", "replica 64mb 32mb 5");
+        await OkAsync(
+            node, "CONFIG", "SET", "maxmemory", "100mb", "notify-keyspace-events", "KEx", "timeout", "77", "client-output-buffer-limit", "replica 64mb 32mb 5");
         await OkAsync(node, "ACL", "SETUSER", "alice", "on", ">secret", "~a:*", "+get");
         await OkAsync(node, "CONFIG", "REWRITE");
         await OkAsync(node, "CONFIG", "SET", "maxmemory-samples", "7");

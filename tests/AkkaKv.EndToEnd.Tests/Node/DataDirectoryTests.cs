@@ -131,9 +131,12 @@ public sealed class DataDirectoryTests : IDisposable
             "env", "DOTNET_RUNNING_IN_CONTAINER=true", TestProcess.Program,
             "node", "--set", $"akkakv.gateway.port={FreePorts.One()}", "--set", "akkakv.name=some", "--set", $"akkakv.data-dir={directory}",
         ];
-        var (code, output) = isRoot ? await TestProcess.RunAsync("setpriv", ["--bounding-set=-dac_override", .. node]) : await TestProcess.RunAsync(node[0], node[1..]);
+        var (code, output) = isRoot
+            ? await TestProcess.RunAsync("setpriv", ["--bounding-set=-dac_override", .. node])
+            : await TestProcess.RunAsync(node[0], node[1..]);
         Assert.Equal(1, code);
-        Assert.Equal($"akkakv.data-dir: {directory}/some cannot be written: {directory} belongs to {owner}; the service in the compose file needs user: \"{owner}\"", output);
+        Assert.Equal($"akkakv.data-dir: {directory}/some cannot be written: {directory} belongs to {owner}; the service in the compose file needs user: "
+            + $"\"{owner}\"", output);
     }
 
     private static async Task StopAsync(DataNode node)
@@ -155,7 +158,8 @@ public sealed class DataDirectoryTests : IDisposable
     private async Task<string> BackupAsync(string value, string appendOnly)
     {
         using var source = new TestDirectory();
-        var node = await DataNode.StartAsync($"akkakv.data-dir={source.FullName}", "akkakv.name=source", $"akkakv.persistence.appendonly={appendOnly}", "akkakv.persistence.save=3600 1");
+        var node = await DataNode.StartAsync(
+            $"akkakv.data-dir={source.FullName}", "akkakv.name=source", $"akkakv.persistence.appendonly={appendOnly}", "akkakv.persistence.save=3600 1");
         await WriteAndStopAsync(value, node);
         var files = Path.Combine(source.FullName, "source");
         foreach (var file in Directory.GetFiles(files, "*.*", SearchOption.AllDirectories))
@@ -170,5 +174,6 @@ public sealed class DataDirectoryTests : IDisposable
 
     private string Contents() => string.Join('\n', Directory.GetFiles(_directory.FullName).Concat(
         Directory.Exists(Path.Combine(_directory.FullName, "appendonlydir")) ? Directory.GetFiles(Path.Combine(_directory.FullName, "appendonlydir")) : [])
-        .Where(file => !file.EndsWith(".choosing", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Select(file => $"{file} {Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(File.ReadAllBytes(file)))}"));
+        .Where(file => !file.EndsWith(".choosing", StringComparison.Ordinal)).Order(StringComparer.Ordinal)
+        .Select(file => $"{file} {Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(File.ReadAllBytes(file)))}"));
 }

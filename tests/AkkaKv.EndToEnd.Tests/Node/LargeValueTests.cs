@@ -26,7 +26,8 @@ public sealed class LargeValueTests
                 [
                     ["SET", $"set:{length}", value], ["SET", $"set:{length}", Text(length, length + 1), "EX", "1000"], ["APPEND", $"set:{length}", "."],
                     ["HSET", $"hash:{length}", "before", "1", "field", value, "after", "2"], ["RPUSH", $"list:{length}", value, value],
-                    ["MULTI"], ["SET", $"queued:{length}", value], ["EXEC"], ["EVAL", "return redis.call('SET', KEYS[1], ARGV[1])", "1", $"script:{length}", value],
+                    ["MULTI"], ["SET", $"queued:{length}", value], ["EXEC"],
+                    ["EVAL", "return redis.call('SET', KEYS[1], ARGV[1])", "1", $"script:{length}", value],
                     ["MSET", $"first:{length}", value, $"second:{length}", value], ["GETRANGE", $"set:{length}", $"{length - 3}", "-1"],
                 ];
                 Task sending = Task.Run(async () =>
@@ -69,7 +70,8 @@ public sealed class LargeValueTests
             string value = Text(length, length);
             string[][] requests =
             [
-                ["SET", "key", value], ["GET", "key"], ["SETRANGE", "key", "1", "#"], ["MGET", "key", "key"], ["APPEND", "key", "end"], ["GET", "key"], ["SET", "key", "short", "GET"],
+                ["SET", "key", value], ["GET", "key"], ["SETRANGE", "key", "1", "#"], ["MGET", "key", "key"], ["APPEND", "key", "end"], ["GET", "key"],
+                ["SET", "key", "short", "GET"],
                 ["SET", "key", value], ["MULTI"], ["GET", "key"], ["SETRANGE", "key", "1", "#"], ["GET", "key"], ["EXEC"], ["GETDEL", "key"], ["GET", "key"],
             ];
 
@@ -137,7 +139,8 @@ public sealed class LargeValueTests
     [Fact]
     public async Task A_value_is_not_counted_twice_when_memory_is_limited()
     {
-        using DataNode node = await DataNode.StartAsync("akkakv.persistence.save=", "akkakv.keyspace.max-memory=50mb", "akkakv.keyspace.eviction.policy=allkeys-lru");
+        using DataNode node = await DataNode.StartAsync(
+            "akkakv.persistence.save=", "akkakv.keyspace.max-memory=50mb", "akkakv.keyspace.eviction.policy=allkeys-lru");
         using RespConnection client = await node.ConnectAsync();
         for (int i = 0; i < 5; i++)
         {
@@ -147,7 +150,8 @@ public sealed class LargeValueTests
         for (int i = 0; i < 10; i++)
         {
             // Together, so that the second is executed before the connection gets anything else.
-            await client.SendRawAsync($"*3\r\n$3\r\nSET\r\n$5\r\nlarge\r\n$20000000\r\n{Text(20_000_000, i)}\r\n*3\r\n$3\r\nSET\r\n$7\r\nsmall:0\r\n$1\r\n1\r\n");
+            await client.SendRawAsync(
+                $"*3\r\n$3\r\nSET\r\n$5\r\nlarge\r\n$20000000\r\n{Text(20_000_000, i)}\r\n*3\r\n$3\r\nSET\r\n$7\r\nsmall:0\r\n$1\r\n1\r\n");
             Assert.Equal("OK", (await client.ReceiveAsync()).Text);
             Assert.Equal("OK", (await client.ReceiveAsync()).Text);
         }
@@ -160,7 +164,8 @@ public sealed class LargeValueTests
         foreach (int length in Lengths)
         {
             string value = Text(length, length);
-            Assert.True(Text(length, length + 1) + "." == (await client.CallAsync("GET", $"set:{length}")).Text, $"The value of {length} bytes is another one.");
+            Assert.True(
+                Text(length, length + 1) + "." == (await client.CallAsync("GET", $"set:{length}")).Text, $"The value of {length} bytes is another one.");
             Assert.True(value == (await client.CallAsync("HGET", $"hash:{length}", "field")).Text);
             Assert.True(value == (await client.CallAsync("LINDEX", $"list:{length}", "1")).Text);
             foreach (string name in (string[])["queued", "script", "first", "second"])
@@ -182,6 +187,7 @@ public sealed class LargeValueTests
     });
 
     private static async Task<long> UsedAsync(RespConnection client) => long.Parse(
-        (await client.CallAsync("INFO", "memory")).Text.Split("\r\n").First(line => line.StartsWith("used_memory:", StringComparison.Ordinal))["used_memory:".Length..],
+        (await client.CallAsync("INFO", "memory")).Text.Split("\r\n")
+            .First(line => line.StartsWith("used_memory:", StringComparison.Ordinal))["used_memory:".Length..],
         CultureInfo.InvariantCulture);
 }

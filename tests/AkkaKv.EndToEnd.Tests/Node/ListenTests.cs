@@ -72,7 +72,8 @@ public sealed class ListenTests : IDisposable
     public async Task A_unix_socket_gets_its_group()
     {
         string group = Environment.IsPrivilegedProcess ? "daemon" : (await TestProcess.RunAsync("id", "-G")).Output.Trim().Split(' ')[^1];
-        using TestProcess node = TestProcess.AkkaKv("valkey-server", "--port", "0", "--dir", _directory.FullName, "--unixsocket", SocketPath, "--unixsocketgroup", group);
+        using TestProcess node = TestProcess.AkkaKv(
+            "valkey-server", "--port", "0", "--dir", _directory.FullName, "--unixsocket", SocketPath, "--unixsocketgroup", group);
         await node.LineAsync($"Ready to accept connections on {SocketPath}");
         Assert.Contains(group, (await TestProcess.RunAsync("stat", "-c", "%G %g", SocketPath)).Output.Trim().Split(' '));
     }

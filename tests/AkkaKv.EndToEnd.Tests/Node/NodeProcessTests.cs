@@ -82,7 +82,8 @@ public sealed class NodeProcessTests : IDisposable
 
         using DataNode node = await DataNode.StartAsync(new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = "0x10000000" });
 
-        long bytes = long.Parse((await RespConnection.InfoAsync(node.Port, "memory", "total_system_memory"))!, System.Globalization.CultureInfo.InvariantCulture);
+        long bytes = long.Parse(
+            (await RespConnection.InfoAsync(node.Port, "memory", "total_system_memory"))!, System.Globalization.CultureInfo.InvariantCulture);
 
         Assert.EndsWith($" {bytes / 1024} kB", File.ReadLines("/proc/meminfo").First());
     }

@@ -19,7 +19,8 @@ public sealed class OpenFileLimitTests : IDisposable
         Assert.Equal("244", (await client.CallAsync("CONFIG", "GET", "maxclients")).Items[1].Text);
         Assert.Equal("OK", (await client.CallAsync("CONFIG", "SET", "maxclients", "200")).Text);
         Assert.Equal(
-            "ERR CONFIG SET failed (possibly related to argument 'maxclients') - The operating system is not able to handle the specified number of clients, try with 244",
+            "ERR CONFIG SET failed (possibly related to argument 'maxclients') - The operating system is not able to handle the specified number of clients, "
+                + "try with 244",
             (await client.CallAsync("CONFIG", "SET", "maxclients", "245")).Text);
         Assert.Equal("200", (await client.CallAsync("CONFIG", "GET", "maxclients")).Items[1].Text);
     }
@@ -29,7 +30,8 @@ public sealed class OpenFileLimitTests : IDisposable
     {
         int port = FreePorts.One();
         using TestProcess process = Start(
-            openFiles: 500, FreePorts.One(), "--set", "akkakv.roles=[gateway]", "--set", $"akkakv.router.port={port}", "--set", "akkakv.router.sentinels=127.0.0.1:1");
+            openFiles: 500, FreePorts.One(), "--set", "akkakv.roles=[gateway]", "--set", $"akkakv.router.port={port}", "--set",
+            "akkakv.router.sentinels=127.0.0.1:1");
         Assert.Contains("Current maximum open files is 500. maxclients has been reduced to 122", await process.LineAsync("maxclients"));
     }
 
@@ -102,9 +104,12 @@ public sealed class OpenFileLimitTests : IDisposable
     {
         string[] limited = ["prlimit", $"--nofile={openFiles}", TestProcess.Program,
             "node", "--set", $"akkakv.gateway.port={port}", "--set", $"akkakv.data-dir={_directory.FullName}", .. more];
-        return Environment.UserName == "root" ? TestProcess.Start("setpriv", ["--bounding-set=-sys_resource", .. limited]) : TestProcess.Start(limited[0], limited[1..]);
+        return Environment.UserName == "root"
+            ? TestProcess.Start("setpriv", ["--bounding-set=-sys_resource", .. limited])
+            : TestProcess.Start(limited[0], limited[1..]);
     }
 
     private static async Task<long> FieldAsync(RespConnection client, string name) =>
-        long.Parse((await client.CallAsync("INFO")).Text.Split("\r\n").First(line => line.StartsWith(name + ":", StringComparison.Ordinal))[(name.Length + 1)..]);
+        long.Parse(
+            (await client.CallAsync("INFO")).Text.Split("\r\n").First(line => line.StartsWith(name + ":", StringComparison.Ordinal))[(name.Length + 1)..]);
 }

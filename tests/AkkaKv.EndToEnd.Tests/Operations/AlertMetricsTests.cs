@@ -51,7 +51,8 @@ public sealed class AlertMetricsTests(SharedCluster shared)
         await node.CallAsync("CONFIG", "SET", "maxmemory", "1");
         Assert.StartsWith("OOM", (await node.CallAsync("SET", "key", "value")).Text);
         await node.CallAsync("CONFIG", "SET", "maxmemory", "0");
-        using TestProcess follower = TestProcess.AkkaKv("backup", "follow", archive.FullName, "--from", $"127.0.0.1:{node.Port}", "--metrics", $"127.0.0.1:{followerPort}");
+        using TestProcess follower = TestProcess.AkkaKv(
+            "backup", "follow", archive.FullName, "--from", $"127.0.0.1:{node.Port}", "--metrics", $"127.0.0.1:{followerPort}");
 
         int[] members = [shared.Cluster.RouterPort, .. shared.Cluster.SentinelPorts, .. shared.Cluster.DataPorts];
         List<string> series = [];

@@ -11,9 +11,12 @@ internal static class BrowserScripts
 
     /// <summary>The reason to skip their tests; null if they can run.</summary>
     public static string? WhyMissing() => Programs.WhyMissing("node", Path.GetFileName(Chromium ?? "chromium"))
-        ?? (Directory.Exists(Path.Combine(Folder, "node_modules", "playwright-core")) ? null : "needs playwright-core; run 'npm ci' in tests/AkkaKv.EndToEnd.Tests/browser");
+        ?? (Directory.Exists(Path.Combine(Folder, "node_modules", "playwright-core"))
+            ? null
+            : "needs playwright-core; run 'npm ci' in tests/AkkaKv.EndToEnd.Tests/browser");
 
-    public static TestProcess Start(string script, int httpPort) => TestProcess.Start("node", Path.Combine(Folder, script), Chromium!, $"http://127.0.0.1:{httpPort}/");
+    public static TestProcess Start(string script, int httpPort) =>
+        TestProcess.Start("node", Path.Combine(Folder, script), Chromium!, $"http://127.0.0.1:{httpPort}/");
 }
 
 /// <summary>A test in Chromium; skipped, with the reason, where it cannot run.</summary>

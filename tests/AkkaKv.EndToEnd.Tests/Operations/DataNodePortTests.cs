@@ -37,10 +37,13 @@ public sealed class DataNodePortTests : IDisposable
         Assert.Equal(1, metrics["redis_keyspace_misses_total"]);
         string[] shown =
         [
-            "redis_connected_clients", "redis_blocked_clients", "redis_memory_used_bytes", "redis_memory_max_bytes", "redis_uptime_in_seconds", "redis_commands_processed_total",
+            "redis_connected_clients", "redis_blocked_clients", "redis_memory_used_bytes", "redis_memory_max_bytes", "redis_uptime_in_seconds",
+            "redis_commands_processed_total",
             "redis_commands_duration_seconds_total{cmd=\"get\"}", "redis_net_input_bytes_total", "redis_net_output_bytes_total", "redis_expired_keys_total",
-            "redis_evicted_keys_total", "redis_connected_slaves", "redis_rejected_connections_total", "redis_mem_fragmentation_ratio", "redis_start_time_seconds",
-            "redis_rdb_last_save_timestamp_seconds", "redis_rdb_changes_since_last_save", "redis_cpu_user_seconds_total", "redis_slowlog_length", "redis_config_maxclients",
+            "redis_evicted_keys_total", "redis_connected_slaves", "redis_rejected_connections_total", "redis_mem_fragmentation_ratio",
+            "redis_start_time_seconds",
+            "redis_rdb_last_save_timestamp_seconds", "redis_rdb_changes_since_last_save", "redis_cpu_user_seconds_total", "redis_slowlog_length",
+            "redis_config_maxclients",
         ];
         Assert.Equal([], shown.Except(metrics.Keys));
         Assert.Contains(metrics.Keys, name => name.StartsWith("redis_instance_info{role=\"master\",redis_version=\"7.0.15\"", StringComparison.Ordinal));
@@ -97,7 +100,8 @@ public sealed class DataNodePortTests : IDisposable
     public async Task A_port_that_is_taken_ends_the_start()
     {
         using DataNode node = await DataNode.StartAsync();
-        using TestProcess second = TestProcess.AkkaKv("node", "--set", $"akkakv.gateway.port={FreePorts.One()}", "--set", $"akkakv.http.port={node.Port}", "--set", $"akkakv.data-dir={node.Folder}");
+        using TestProcess second = TestProcess.AkkaKv(
+            "node", "--set", $"akkakv.gateway.port={FreePorts.One()}", "--set", $"akkakv.http.port={node.Port}", "--set", $"akkakv.data-dir={node.Folder}");
         Assert.Equal(1, await second.EndAsync());
         Assert.Contains($"akkakv.http.port: cannot listen on 127.0.0.1:{node.Port}", second.Output);
     }

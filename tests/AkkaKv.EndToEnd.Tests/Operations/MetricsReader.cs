@@ -1,6 +1,8 @@
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
-/// <summary>Reads Prometheus's text format as strictly as Prometheus does: each name is declared once, its samples stand together, and none comes twice.</summary>
+/// <summary>
+/// Reads Prometheus's text format as strictly as Prometheus does: each name is declared once, its samples stand together, and none comes twice.
+/// </summary>
 internal static class MetricsReader
 {
     /// <summary>The samples by their name with labels, as they are written.</summary>
@@ -27,7 +29,8 @@ internal static class MetricsReader
             Assert.Matches("^[a-z_:][a-z0-9_:]*(\\{([a-z_]+=\"([^\"\\\\]|\\\\.)*\",?)*\\})? [0-9.E+-]+$", line);
             Assert.StartsWith(family, line);
             int space = line.LastIndexOf(' ');
-            Assert.True(samples.TryAdd(line[..space], double.Parse(line[space..], System.Globalization.CultureInfo.InvariantCulture)), $"{line[..space]} comes twice");
+            Assert.True(
+                samples.TryAdd(line[..space], double.Parse(line[space..], System.Globalization.CultureInfo.InvariantCulture)), $"{line[..space]} comes twice");
         }
         return samples;
     }

@@ -10,7 +10,8 @@ public sealed class PasswordFileTests
         using var secrets = new TestDirectory();
         string file = secrets.Write("password", "old\n");
         string[] settings = ["gateway.password", "replication.master-password", "sentinel.master-defaults.password"];
-        using var cluster = await LocalCluster.StartAsync(replicas: 2, sentinels: 1, [.. settings.SelectMany(setting => (string[])["--set", $"akkakv.{setting}-file={file}"])]);
+        using var cluster = await LocalCluster.StartAsync(
+            replicas: 2, sentinels: 1, [.. settings.SelectMany(setting => (string[])["--set", $"akkakv.{setting}-file={file}"])]);
         using var client = await RespConnection.OpenAsync(cluster.RouterPort);
         Assert.Equal("OK", (await client.CallAsync("AUTH", "old")).Text);
 
@@ -36,6 +37,8 @@ public sealed class PasswordFileTests
         await PlannedFailover.RunAsync(cluster.SentinelPorts[0], "mymaster");
     }
 
-    private static Task AwaitLoginAsync(LocalCluster cluster, string password, string reply) => Task.WhenAll(cluster.DataPorts.Select(port => Eventually.TrueAsync(
-        $"{reply} for the {password} password at {port}", async () => (await RespConnection.OnceAsync(port, "AUTH", password)).Text.StartsWith(reply, StringComparison.Ordinal))));
+    private static Task AwaitLoginAsync(LocalCluster cluster, string password, string reply) =>
+        Task.WhenAll(cluster.DataPorts.Select(port => Eventually.TrueAsync(
+        $"{reply} for the {password} password at {port}",
+        async () => (await RespConnection.OnceAsync(port, "AUTH", password)).Text.StartsWith(reply, StringComparison.Ordinal))));
 }

@@ -17,8 +17,10 @@ public sealed class SentinelOutlookTests
     {
         var (clusterPort, sentinelPort) = (FreePorts.One(), FreePorts.One());
         using var node = await DataNode.StartAsync(
-            "akkakv.roles=[data,sentinel]", "akkakv.name=alone", "akkakv.cluster.name=outlook", $"akkakv.cluster.port={clusterPort}", $"akkakv.cluster.secret={Secret}",
-            $"akkakv.cluster.seeds=[\"127.0.0.1:{clusterPort}\"]", $"akkakv.sentinel.port={sentinelPort}", "akkakv.sentinel.voters=[alone]", "akkakv.sentinel.masters.other.host=127.0.0.1",
+            "akkakv.roles=[data,sentinel]", "akkakv.name=alone", "akkakv.cluster.name=outlook", $"akkakv.cluster.port={clusterPort}",
+            $"akkakv.cluster.secret={Secret}",
+            $"akkakv.cluster.seeds=[\"127.0.0.1:{clusterPort}\"]", $"akkakv.sentinel.port={sentinelPort}", "akkakv.sentinel.voters=[alone]",
+            "akkakv.sentinel.masters.other.host=127.0.0.1",
             $"akkakv.sentinel.masters.other.port={FreePorts.One()}", "akkakv.sentinel.masters.other.quorum=1");
         using var system = ActorSystem.Create("outlook", ConfigurationFactory.ParseString($$"""
             akka.actor.provider = remote

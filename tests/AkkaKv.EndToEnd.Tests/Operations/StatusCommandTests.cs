@@ -29,7 +29,8 @@ public sealed class StatusCommandTests
         await LocalCluster.KillAsync(replicas[1]);
         await AwaitAsync(2, "accept-data-loss mymaster dryrun", addresses);
         using var http = new HttpClient();
-        await Eventually.TrueAsync("the metrics of the outage", async () => MetricsReader.Read(await http.GetStringAsync($"{sentinelUrl}/metrics")) is var metrics
+        await Eventually.TrueAsync(
+            "the metrics of the outage", async () => MetricsReader.Read(await http.GetStringAsync($"{sentinelUrl}/metrics")) is var metrics
             && (metrics.GetValueOrDefault("akkakv_cluster_health"), metrics.GetValueOrDefault("akkakv_shard_health{shard=\"mymaster\"}")) == (2, 2));
         Assert.Matches(@"^\d+\.", await RespConnection.InfoAsync(cluster.SentinelPorts[0], "server", "akkakv_version"));
 
@@ -69,8 +70,10 @@ public sealed class StatusCommandTests
     public void A_hundred_shards_with_long_host_names_fit_one_screen_with_the_worst_first()
     {
         ShardStatus[] shards = [.. Enumerable.Range(1, 100).Select(number => new ShardStatus(
-            $"shard{number}", number == 77 ? HealthLevel.Down : HealthLevel.Healthy, [[0, 163]], 3, 1, 2, [.. Enumerable.Range(3 * number, 3).Select(NodeAt)], 12_345_678, 1L << 32, 1L << 33, 100_000, 5, 9))];
-        var problem = new Problem("node_down", Severity.Down, [], $"A data node is down: {NodeAt(231).Address}.", "Start it.", string.Join('\n', shards.Select(shard => $"mend {shard.Name}")));
+            $"shard{number}", number == 77 ? HealthLevel.Down : HealthLevel.Healthy, [[0, 163]], 3, 1, 2, [.. Enumerable.Range(3 * number, 3).Select(NodeAt)],
+            12_345_678, 1L << 32, 1L << 33, 100_000, 5, 9))];
+        var problem = new Problem("node_down", Severity.Down, [], $"A data node is down: {NodeAt(231).Address}.", "Start it.",
+            string.Join('\n', shards.Select(shard => $"mend {shard.Name}")));
         var status = new ClusterStatus(HealthLevel.Down, "It is down.", "", "", 0, [problem], shards[0], [], shards, [], [], [], [], [], null);
 
         var lines = new StatusText(status, showsAll: false, width: 120).Write().Split('\n');
@@ -82,19 +85,22 @@ public sealed class StatusCommandTests
         Assert.Contains(NodeAt(302).Address, all, StringComparison.Ordinal);
         Assert.Contains("$ mend shard100", all, StringComparison.Ordinal);
 
-        static NodeSummary NodeAt(int number) => new($"sessions-akkakv-data-{number}.sessions-akkakv-nodes.production.svc.cluster.local:6379", "europe-west1-b", "replica", ProcessState.Ok, 0, 1L << 32);
+        static NodeSummary NodeAt(int number) => new($"sessions-akkakv-data-{number}.sessions-akkakv-nodes.production.svc.cluster.local:6379", "europe-west1-b",
+            "replica", ProcessState.Ok, 0, 1L << 32);
     }
 
     private static string At(int port) => $"127.0.0.1:{port}";
 
-    private static Task<(int ExitCode, string Output)> RunAsync(params string[] arguments) => TestProcess.RunAsync(TestProcess.Program, ["status", .. arguments]);
+    private static Task<(int ExitCode, string Output)> RunAsync(params string[] arguments) =>
+        TestProcess.RunAsync(TestProcess.Program, ["status", .. arguments]);
 
     private static async Task AwaitAsync(int exitCode, string text, params string[] addresses)
     {
         foreach (var address in addresses)
         {
             await Eventually.TrueAsync(
-                $"exit code {exitCode} and '{text}' at {address}", async () => await RunAsync(address) is var run && run.ExitCode == exitCode && run.Output.Contains(text, StringComparison.Ordinal), Patience);
+                $"exit code {exitCode} and '{text}' at {address}",
+                async () => await RunAsync(address) is var run && run.ExitCode == exitCode && run.Output.Contains(text, StringComparison.Ordinal), Patience);
         }
     }
 }

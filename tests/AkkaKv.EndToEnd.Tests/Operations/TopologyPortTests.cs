@@ -22,10 +22,12 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
         int master = await shared.FailOverAsync();
         foreach (int port in new[] { shared.Cluster.RouterPort, shared.Cluster.DataPorts[0], shared.Cluster.SentinelPorts[0] })
         {
-            // Retry: on a busy machine a live sentinel may answer too late to be listed, and the failover only ends when the other replica follows the new master.
+            // Retry: on a busy machine a live sentinel may answer too late to be listed, and the failover only ends when the other replica follows the new
+            // master.
             JsonElement[] views = [];
             await Eventually.TrueAsync(
-                $"the views of three sentinels at {port}, after the failover", async () => (views = await ViewsAsync(port)).Count(view => Happened(view, "+switch-master")) == 3);
+                $"the views of three sentinels at {port}, after the failover",
+                async () => (views = await ViewsAsync(port)).Count(view => Happened(view, "+switch-master")) == 3);
             Assert.All(views, view =>
             {
                 JsonElement watched = view.GetProperty("masters")[0];
@@ -74,7 +76,8 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
         Assert.True(metrics[$"{Duration}_count"] > before[$"{Duration}_count"]);
         Assert.True(metrics[$"{Duration}_sum"] > before[$"{Duration}_sum"]);
         Assert.Equal(metrics[$"{Duration}_count"], metrics[$"{Duration}_bucket{{le=\"+Inf\"}}"]);
-        Assert.InRange(metrics[$"{Duration}_bucket{{le=\"8.589934592\"}}"], metrics[$"{Duration}_bucket{{le=\"0.000032768\"}}"] + 1, metrics[$"{Duration}_count"]);
+        Assert.InRange(
+            metrics[$"{Duration}_bucket{{le=\"8.589934592\"}}"], metrics[$"{Duration}_bucket{{le=\"0.000032768\"}}"] + 1, metrics[$"{Duration}_count"]);
     }
 
     [Fact]
@@ -152,7 +155,8 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
         }
     });
 
-    private static bool Happened(JsonElement view, string name) => view.GetProperty("events").EnumerateArray().Any(happened => happened.GetProperty("name").GetString() == name);
+    private static bool Happened(JsonElement view, string name) =>
+        view.GetProperty("events").EnumerateArray().Any(happened => happened.GetProperty("name").GetString() == name);
 
     private async Task<JsonElement[]> ViewsAsync(int port)
     {

@@ -11,11 +11,13 @@ internal static class AofFolder
     public static string AofPath(this DataNode node, string name = "") => Path.Combine(node.Folder, "appendonlydir", name);
 
     /// <summary>The names of the files of a node's append-only file.</summary>
-    public static string[] AofFiles(this DataNode node) => [.. Directory.GetFiles(node.AofPath()).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
+    public static string[] AofFiles(this DataNode node) =>
+        [.. Directory.GetFiles(node.AofPath()).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
 
     /// <summary>The names of the files that the manifest names, and its own.</summary>
     public static string[] NamedAofFiles(this DataNode node) =>
-        [.. File.ReadLines(node.AofPath("appendonly.aof.manifest")).Where(line => !line.StartsWith('#')).Select(line => line.Split(' ')[1]).Append("appendonly.aof.manifest").Order(StringComparer.Ordinal)];
+        [.. File.ReadLines(node.AofPath("appendonly.aof.manifest")).Where(line => !line.StartsWith('#')).Select(line => line.Split(' ')[1])
+            .Append("appendonly.aof.manifest").Order(StringComparer.Ordinal)];
 
     /// <summary>Kills it without warning and starts it again.</summary>
     public static async Task KillAndRestartAsync(this DataNode node)

@@ -3,7 +3,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Persistence;
 
-/// <summary>Kills nodes while clients write. Acknowledged writes must survive under every <c>appendfsync</c> policy. <c>AOF_KILLS</c> sets the number of kills; the default is a few.</summary>
+/// <summary>
+/// Kills nodes while clients write. Acknowledged writes must survive under every <c>appendfsync</c> policy. <c>AOF_KILLS</c> sets the number of kills; the
+/// default is a few.
+/// </summary>
 public sealed class AofKillTests
 {
     private const int Clients = 4;
@@ -23,7 +26,8 @@ public sealed class AofKillTests
         for (var kill = 0; kill < Kills; kill++)
         {
             // One at a time, and many at once.
-            var clients = Enumerable.Range(0, Clients).Select(client => CountAsync(node.Port, $"client:{client}", acknowledged[client], client % 2 == 0 ? 1 : 16)).ToArray();
+            var clients = Enumerable.Range(0, Clients)
+                .Select(client => CountAsync(node.Port, $"client:{client}", acknowledged[client], client % 2 == 0 ? 1 : 16)).ToArray();
             if (kill % 3 == 1)
             {
                 await node.CallAsync("BGREWRITEAOF");
@@ -56,7 +60,9 @@ public sealed class AofKillTests
             await producer;
             var last = await consumer;
             await node.RestartAsync();
-            var first = (await node.CallAsync("LINDEX", "queue", "0")) is { IsNull: false } value ? long.Parse(value.Text, CultureInfo.InvariantCulture) : long.MaxValue;
+            var first = (await node.CallAsync("LINDEX", "queue", "0")) is { IsNull: false } value
+                ? long.Parse(value.Text, CultureInfo.InvariantCulture)
+                : long.MaxValue;
             Assert.True(first > last, $"kill {kill}: {first} is in the queue, and {last} was given to a client");
         }
     }
@@ -91,7 +97,8 @@ public sealed class AofKillTests
     private static async Task<long> PopAsync(int port)
     {
         long last = 0;
-        await UntilBrokenAsync(port, async connection => last = long.Parse((await connection.CallAsync("BLPOP", "queue", "0")).Items[1].Text, CultureInfo.InvariantCulture));
+        await UntilBrokenAsync(
+            port, async connection => last = long.Parse((await connection.CallAsync("BLPOP", "queue", "0")).Items[1].Text, CultureInfo.InvariantCulture));
         return last;
     }
 

@@ -3,7 +3,9 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Persistence;
 
-/// <summary>The append-only file of a real node: what is in it after a kill, how it is rewritten, turned on and off, and what becomes of damaged ones.</summary>
+/// <summary>
+/// The append-only file of a real node: what is in it after a kill, how it is rewritten, turned on and off, and what becomes of damaged ones.
+/// </summary>
 public sealed class AofTests
 {
     private static readonly string[] On = ["akkakv.persistence.appendonly=on", "akkakv.persistence.save="];
@@ -15,7 +17,8 @@ public sealed class AofTests
         using var node = await DataNode.StartAsync(On);
         await AofFolder.WriteAllTypesAsync(node.Port, seed: 1);
         await node.CallAsync("FUNCTION", "LOAD", "#!lua name=mine\nredis.register_function('answer', function() return 42 end)");
-        await Eventually.TrueAsync("everything to be written", async () => await RespConnection.InfoAsync(node.Port, "persistence", "aof_buffer_length") == "0");
+        await Eventually.TrueAsync(
+            "everything to be written", async () => await RespConnection.InfoAsync(node.Port, "persistence", "aof_buffer_length") == "0");
         var digest = await AofFolder.DigestAsync(node.Port);
         Assert.Equal("OK", (await node.CallAsync("DEBUG", "LOADAOF")).Text);
         Assert.Equal(digest, await AofFolder.DigestAsync(node.Port));
@@ -185,7 +188,8 @@ public sealed class AofTests
         await node.Process.EndAsync();
         var path = node.AofPath("appendonly.aof.1.incr.aof");
         var whole = File.ReadAllBytes(path);
-        foreach (var rest in (string[])["*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$5\r\nbro", "*1\r\n$5\r\nMULTI\r\n*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$1\r\nx\r\n", "\0\0\0\0", "*"])
+        foreach (var rest in (string[])["*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$5\r\nbro", "*1\r\n$5\r\nMULTI\r\n*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$1\r\nx\r\n",
+            "\0\0\0\0", "*"])
         {
             File.WriteAllBytes(path, [.. whole, .. Encoding.Latin1.GetBytes(rest)]);
             await node.RestartAsync();
@@ -291,7 +295,8 @@ public sealed class AofTests
         Assert.Equal(1, (await master.CallAsync("WAIT", "1", "10000")).Integer);
         var digest = await AofFolder.DigestAsync(master.Port);
         Assert.Equal(digest, await AofFolder.DigestAsync(replica.Port));
-        await Eventually.TrueAsync("everything to be on the disk", async () => await RespConnection.InfoAsync(replica.Port, "persistence", "aof_buffer_length") == "0");
+        await Eventually.TrueAsync(
+            "everything to be on the disk", async () => await RespConnection.InfoAsync(replica.Port, "persistence", "aof_buffer_length") == "0");
         replica.Process.Kill();
         await replica.RestartAsync();
         Assert.Equal(digest, await AofFolder.DigestAsync(replica.Port));

@@ -17,7 +17,8 @@ public sealed class FailingDiskStateTests : IDisposable
         using var disk = await FailingDisk.CreateAsync();
         var users = _directory.Write("users.acl", "");
         using var node = await DataNode.StartAsync(disk.Environment, $"akkakv.gateway.acl-file={users}");
-        await AssertReportedAsync(disk, node.Port, Path.Combine(node.Folder, "settings.json"), number => ["CONFIG", "SET", "slowlog-max-len", number], ["CONFIG", "REWRITE"]);
+        await AssertReportedAsync(
+            disk, node.Port, Path.Combine(node.Folder, "settings.json"), number => ["CONFIG", "SET", "slowlog-max-len", number], ["CONFIG", "REWRITE"]);
         await AssertReportedAsync(disk, node.Port, users, number => ["ACL", "SETUSER", number], ["ACL", "SAVE"]);
     }
 
@@ -40,7 +41,8 @@ public sealed class FailingDiskStateTests : IDisposable
     {
         using var disk = await FailingDisk.CreateAsync();
         using var master = await DataNode.StartAsync();
-        var file = _directory.Write("sentinel.conf", $"bind 127.0.0.1\nport {_port}\ndir {_directory.FullName}\nsentinel monitor mymaster 127.0.0.1 {master.Port} 2\n");
+        var file = _directory.Write(
+            "sentinel.conf", $"bind 127.0.0.1\nport {_port}\ndir {_directory.FullName}\nsentinel monitor mymaster 127.0.0.1 {master.Port} 2\n");
         using var sentinel = await StartAsync(disk, "redis-sentinel", file);
         Assert.Equal("OK", (await RespConnection.OnceAsync(_port, "SENTINEL", "FLUSHCONFIG")).Text);
         var state = Directory.GetFiles(_directory.FullName, "sentinel.json", SearchOption.AllDirectories).Single();
@@ -69,7 +71,8 @@ public sealed class FailingDiskStateTests : IDisposable
 
         foreach (var operation in FailingDisk.Operations)
         {
-            await Eventually.TrueAsync("the last change in sentinel.conf", () => Task.FromResult(File.ReadAllText(file).Contains($" {number}", StringComparison.Ordinal)));
+            await Eventually.TrueAsync(
+                "the last change in sentinel.conf", () => Task.FromResult(File.ReadAllText(file).Contains($" {number}", StringComparison.Ordinal)));
             disk.Fail(operation, "*/sentinel.conf*");
             var old = File.ReadAllText(file);
             Assert.Equal("OK", (await RespConnection.OnceAsync(_port, "SENTINEL", "SET", "mymaster", "failover-timeout", $"{++number}")).Text);
@@ -117,9 +120,11 @@ public sealed class FailingDiskStateTests : IDisposable
         using var disk = await FailingDisk.CreateAsync();
         var ports = FreePorts.Block(4);
         var nodes = ClusterMembershipTests.Nodes
-            .Replace("10.0.0.", "127.0.0.", StringComparison.Ordinal).Replace(":17000", $":{ports + 1}", StringComparison.Ordinal).Replace(":7000", $":{ports}", StringComparison.Ordinal);
+            .Replace("10.0.0.", "127.0.0.", StringComparison.Ordinal).Replace(":17000", $":{ports + 1}", StringComparison.Ordinal)
+            .Replace(":7000", $":{ports}", StringComparison.Ordinal);
         var cluster = _directory.Write("nodes.conf", nodes);
-        var file = _directory.Write("redis.conf", $"bind 127.0.0.1\nport {ports}\ncluster-port {ports + 1}\ndir {_directory.FullName}\ncluster-enabled yes\ncluster-config-file nodes.conf\n");
+        var file = _directory.Write("redis.conf",
+            $"bind 127.0.0.1\nport {ports}\ncluster-port {ports + 1}\ndir {_directory.FullName}\ncluster-enabled yes\ncluster-config-file nodes.conf\n");
         var environment = new Dictionary<string, string>(disk.Environment) { ["AKKAKV_SENTINEL_PORT"] = $"{ports + 2}" };
         foreach (var name in (string[])["place.json", "nodes.conf"])
         {
@@ -155,7 +160,8 @@ public sealed class FailingDiskStateTests : IDisposable
         }
     }
 
-    private static async Task AssertNoStartAsync(FailingDisk disk, string operation, string name, string[] arguments, IReadOnlyDictionary<string, string>? environment = null)
+    private static async Task AssertNoStartAsync(
+        FailingDisk disk, string operation, string name, string[] arguments, IReadOnlyDictionary<string, string>? environment = null)
     {
         disk.Fail(operation, $"*/{name}*");
         using var node = TestProcess.AkkaKv(environment ?? disk.Environment, arguments);

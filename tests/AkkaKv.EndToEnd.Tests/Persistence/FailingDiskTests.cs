@@ -44,7 +44,8 @@ public sealed class FailingDiskTests
         foreach (var operation in (string[])["write", "fsync"])
         {
             disk.Fail(operation, "*.incr.aof");
-            Assert.Equal($"MISCONF The command was executed, but the AOF file does not have it yet: {FailingDisk.ErrorOf(operation)}", (await node.CallAsync("INCR", "counter")).Text);
+            Assert.Equal($"MISCONF The command was executed, but the AOF file does not have it yet: {FailingDisk.ErrorOf(operation)}",
+                (await node.CallAsync("INCR", "counter")).Text);
             Assert.Equal($"MISCONF Errors writing to the AOF file: {FailingDisk.ErrorOf(operation)}", (await node.CallAsync("INCR", "counter")).Text);
             await InfoAsync(node, "aof_last_write_status", "err");
             disk.Repair();
@@ -83,7 +84,8 @@ public sealed class FailingDiskTests
     {
         using var disk = await FailingDisk.CreateAsync();
         using var node = await DataNode.StartAsync(disk.Environment, AppendOnly);
-        (string, string)[] cases = [.. FailingDisk.Operations.SelectMany(operation => new[] { (operation, "*.base.rdb*"), (operation, "*.manifest") }), ("fsync", "*/appendonlydir")];
+        (string, string)[] cases = [.. FailingDisk.Operations.SelectMany(operation => new[] { (operation, "*.base.rdb*"), (operation, "*.manifest") }),
+            ("fsync", "*/appendonlydir")];
         foreach (var (operation, pattern) in cases)
         {
             await node.CallAsync("INCR", "counter");
@@ -134,7 +136,8 @@ public sealed class FailingDiskTests
         disk.Repair();
         using var again = await node.ConnectAsync();
         await again.SendAsync("SYNC");
-        await Eventually.TrueAsync("the snapshot", async () => (await node.CallAsync("INFO", "replication")).Text.Contains("state=online", StringComparison.Ordinal));
+        await Eventually.TrueAsync(
+            "the snapshot", async () => (await node.CallAsync("INFO", "replication")).Text.Contains("state=online", StringComparison.Ordinal));
     }
 
     private static Task InfoAsync(DataNode node, string field, string value) =>

@@ -144,7 +144,8 @@ public sealed class RdbFileTests
     public async Task A_client_cannot_change_the_path_of_the_file()
     {
         using var node = await DataNode.StartAsync();
-        Assert.Equal("ERR CONFIG SET failed (possibly related to argument 'dir') - can't set protected config", (await node.CallAsync("CONFIG", "SET", "dir", "/tmp")).Text);
+        Assert.Equal("ERR CONFIG SET failed (possibly related to argument 'dir') - can't set protected config",
+            (await node.CallAsync("CONFIG", "SET", "dir", "/tmp")).Text);
         Assert.Equal(["dir", node.Folder], (await node.CallAsync("CONFIG", "GET", "dir")).Items.Select(item => item.Text));
         Assert.Equal(["save", "3600 1 300 100 60 10000"], (await node.CallAsync("CONFIG", "GET", "save")).Items.Select(item => item.Text));
     }
@@ -157,7 +158,8 @@ public sealed class RdbFileTests
         await node.CallAsync("SET", "key", "value");
         const string problem = "ERR CONFIG SET failed (possibly related to argument";
         Assert.Equal($"{problem} 'dir') - No such file or directory", (await node.CallAsync("CONFIG", "SET", "dir", elsewhere.FullName + "/missing")).Text);
-        Assert.Equal($"{problem} 'dbfilename') - dbfilename can't be a path, just a filename", (await node.CallAsync("CONFIG", "SET", "dbfilename", "../x")).Text);
+        Assert.Equal(
+            $"{problem} 'dbfilename') - dbfilename can't be a path, just a filename", (await node.CallAsync("CONFIG", "SET", "dbfilename", "../x")).Text);
         Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "dir", elsewhere.FullName, "dbfilename", "copy.rdb")).Text);
         Assert.Equal("OK", (await node.CallAsync("SAVE")).Text);
         Assert.True(File.Exists(Path.Combine(elsewhere.FullName, "copy.rdb")));
@@ -239,7 +241,8 @@ public sealed class RdbFileTests
         await Eventually.TrueAsync("the link", async () => await RespConnection.InfoAsync(replica.Port, "replication", "master_link_status") == "up");
         await master.CallAsync("SET", "third", "3");
         await Eventually.TrueAsync("what was written later", async () => (await replica.CallAsync("GET", "third")).Text == "3");
-        Assert.Equal(("0", "1"), (await RespConnection.InfoAsync(master.Port, "stats", "sync_full"), await RespConnection.InfoAsync(master.Port, "stats", "sync_partial_ok")));
+        Assert.Equal(("0", "1"),
+            (await RespConnection.InfoAsync(master.Port, "stats", "sync_full"), await RespConnection.InfoAsync(master.Port, "stats", "sync_partial_ok")));
     }
 
     [Fact]
@@ -256,7 +259,8 @@ public sealed class RdbFileTests
 
         await master.RestartAsync();
         await Eventually.TrueAsync("the removal", async () => (await replica.CallAsync("DBSIZE")).Integer == 0);
-        Assert.Equal(("0", "1"), (await RespConnection.InfoAsync(master.Port, "stats", "sync_full"), await RespConnection.InfoAsync(master.Port, "stats", "sync_partial_ok")));
+        Assert.Equal(("0", "1"),
+            (await RespConnection.InfoAsync(master.Port, "stats", "sync_full"), await RespConnection.InfoAsync(master.Port, "stats", "sync_partial_ok")));
     }
 
     /// <summary>A request whose connection ends instead of an answer.</summary>

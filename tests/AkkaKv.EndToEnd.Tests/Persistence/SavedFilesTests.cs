@@ -25,7 +25,8 @@ public sealed class SavedFilesTests
     {
         var clusterPort = FreePorts.One();
         using var node = await DataNode.StartAsync(
-            "akkakv.shards=[\"*\"]", $"akkakv.cluster.port={clusterPort}", "akkakv.cluster.secret=not-a-secret", $"akkakv.cluster.seeds=[\"127.0.0.1:{clusterPort}\"]");
+            "akkakv.shards=[\"*\"]", $"akkakv.cluster.port={clusterPort}", "akkakv.cluster.secret=not-a-secret",
+            $"akkakv.cluster.seeds=[\"127.0.0.1:{clusterPort}\"]");
         Assert.Equal("OK", (await node.CallAsync("SAVE")).Text);
         Assert.False((await node.CallAsync("BGREWRITEAOF")).IsError);
         Assert.Equal("ok", await AofFolder.RewrittenAsync(node.Port));

@@ -15,7 +15,8 @@ public sealed class StopWhileLoadingTests
         if (appendOnly == "yes")
         {
             await node.CallAsync("BGREWRITEAOF");
-            await Eventually.TrueAsync("the rewritten file", async () => await RespConnection.InfoAsync(node.Port, "persistence", "aof_rewrite_in_progress") == "0");
+            await Eventually.TrueAsync(
+                "the rewritten file", async () => await RespConnection.InfoAsync(node.Port, "persistence", "aof_rewrite_in_progress") == "0");
         }
 
         node.Process.Signal("TERM");

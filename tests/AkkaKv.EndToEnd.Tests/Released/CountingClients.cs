@@ -4,7 +4,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>Plain clients of a router that increment counters all over the slots. They never repeat a request, and note every reply that is not the next number.</summary>
+/// <summary>
+/// Plain clients of a router that increment counters all over the slots. They never repeat a request, and note every reply that is not the next number.
+/// </summary>
 internal sealed class CountingClients : IAsyncDisposable
 {
     private const int ClientCount = 4;

@@ -5,7 +5,8 @@ using AkkaKv.EndToEnd.Tests.Persistence;
 namespace AkkaKv.EndToEnd.Tests.Released;
 
 /// <summary>
-/// Directories that released versions have written, a folder each with what must be found in it. They are the files of a process called <c>node</c>; one without a name had the name of its address.
+/// Directories that released versions have written, a folder each with what must be found in it. They are the files of a process called <c>node</c>; one
+/// without a name had the name of its address.
 /// </summary>
 public sealed class ReleasedDirectoryTests : IDisposable
 {

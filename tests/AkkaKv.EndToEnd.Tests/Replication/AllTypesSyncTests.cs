@@ -15,7 +15,8 @@ public sealed class AllTypesSyncTests
         await using var ours = await InProcessNode.StartAsync();
         using var last = await RedisPeer.StartAsync("--enable-debug-command", "yes");
         await FillAsync(first);
-        await first.CallAsync("FUNCTION", "LOAD", "#!lua name=mine\nredis.register_function{function_name='answer', callback=function() return 42 end, flags={'no-writes'}}");
+        await first.CallAsync(
+            "FUNCTION", "LOAD", "#!lua name=mine\nredis.register_function{function_name='answer', callback=function() return 42 end, flags={'no-writes'}}");
         var expected = await first.CallAsync("DEBUG", "DIGEST");
         Assert.NotEqual(new string('0', 40), expected);
 

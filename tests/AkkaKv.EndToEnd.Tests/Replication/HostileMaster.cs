@@ -51,8 +51,8 @@ internal sealed class HostileMaster : IDisposable
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     /// <summary>
-    /// Waits for a replica's next attempt, answers its requests until PSYNC, sends <paramref name="bytes"/> as the answer to that, waits until the replica has hung up or
-    /// has read everything, and hangs up. With <paramref name="answersHandshake"/> false the bytes are the answer to the replica's first request.
+    /// Waits for a replica's next attempt, answers its requests until PSYNC, sends <paramref name="bytes"/> as the answer to that, waits until the replica has
+    /// hung up or has read everything, and hangs up. With <paramref name="answersHandshake"/> false the bytes are the answer to the replica's first request.
     /// </summary>
     public async Task ServeOnceAsync(byte[] bytes, bool answersHandshake = true)
     {

@@ -5,8 +5,8 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
 /// <summary>
-/// We are the replica of a master whose bytes are damaged, by chance or on purpose: they are refused or loaded, and the node goes on answering within its memory. Set
-/// AKKAKV_MUTATIONS for more rounds.
+/// We are the replica of a master whose bytes are damaged, by chance or on purpose: they are refused or loaded, and the node goes on answering within its
+/// memory. Set AKKAKV_MUTATIONS for more rounds.
 /// </summary>
 public sealed class HostileMasterTests
 {

@@ -28,7 +28,8 @@ internal sealed class InProcessNode : IServer, IAsyncDisposable
     {
         var port = FreePorts.One();
         var directory = new TestDirectory();
-        var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [], [$"akkakv.gateway.port={port}", $"akkakv.data-dir={directory.FullName}", .. sets], new Hashtable());
+        var loaded = ConfigurationLoader.Load(
+            SystemDisk.Instance, [], [$"akkakv.gateway.port={port}", $"akkakv.data-dir={directory.FullName}", .. sets], new Hashtable());
         Assert.Empty(loaded.Problems);
         fill(loaded.Settings!.StateDirectory);
         var host = new NodeHost(loaded.Settings, NullLoggerFactory.Instance);

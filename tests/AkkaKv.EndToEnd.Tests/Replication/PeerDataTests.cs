@@ -132,7 +132,8 @@ public sealed class PeerDataTests
             && info.Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal) && info.Contains("aof_rewrite_scheduled:0", StringComparison.Ordinal));
     }
 
-    private static void CopyRdb(string from, string to) => File.Copy(Path.Combine(from, "dump.rdb"), Path.Combine(Directory.CreateDirectory(to).FullName, "dump.rdb"));
+    private static void CopyRdb(string from, string to) =>
+        File.Copy(Path.Combine(from, "dump.rdb"), Path.Combine(Directory.CreateDirectory(to).FullName, "dump.rdb"));
 
     private static void CopyAof(string from, string to)
     {

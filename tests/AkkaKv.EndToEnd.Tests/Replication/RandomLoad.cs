@@ -4,7 +4,10 @@ using Generator = System.Func<AkkaKv.EndToEnd.Tests.Differential.ArgumentPool, S
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>The random commands of the differential tests, from several clients at once. Each client has a database of its own, so a seed gives the same data however they interleave.</summary>
+/// <summary>
+/// The random commands of the differential tests, from several clients at once. Each client has a database of its own, so a seed gives the same data however
+/// they interleave.
+/// </summary>
 internal sealed class RandomLoad
 {
     private const int CommandsPerRound = 400;

@@ -25,7 +25,8 @@ internal static class ServerContent
     {
         Assert.NotEmpty(expected);
         var actual = Read(port);
-        string[] differences = [.. expected.Except(actual).Take(8).Select(line => $"missing: {line}"), .. actual.Except(expected).Take(8).Select(line => $"extra:   {line}")];
+        string[] differences = [.. expected.Except(actual).Take(8).Select(line => $"missing: {line}"),
+            .. actual.Except(expected).Take(8).Select(line => $"extra:   {line}")];
         Assert.True(differences.Length == 0, string.Join('\n', differences));
     }
 
@@ -50,7 +51,8 @@ internal static class ServerContent
         return lines;
     }
 
-    private static async Task<long> OffsetAsync(int port) => long.Parse((await RespConnection.InfoAsync(port, "replication", "master_repl_offset"))!, CultureInfo.InvariantCulture);
+    private static async Task<long> OffsetAsync(int port) =>
+        long.Parse((await RespConnection.InfoAsync(port, "replication", "master_repl_offset"))!, CultureInfo.InvariantCulture);
 
     private static IEnumerable<string> Parts(RawConnection connection, string key, string type) => type switch
     {
@@ -76,7 +78,9 @@ internal static class ServerContent
         return pairs.Select((pair, index) => $"{Show(pair[0])} {Show(pair[1])} until {(expiries.IsError ? -1 : expiries[index].Integer)}");
     }
 
-    /// <summary>Without delivery counts, idle consumers and entries-read: the real servers do not propagate every change of those to their own replicas either.</summary>
+    /// <summary>
+    /// Without delivery counts, idle consumers and entries-read: the real servers do not propagate every change of those to their own replicas either.
+    /// </summary>
     private static IEnumerable<string> Stream(RawConnection connection, string key)
     {
         yield return $"last id {Field(connection.Ask("XINFO", "STREAM", key), "last-generated-id")}";

@@ -6,7 +6,8 @@ namespace AkkaKv.EndToEnd.Tests.Replication;
 public sealed class SettingsTests
 {
     /// <summary>Values that differ on purpose; docs/compatibility.md says why.</summary>
-    private static readonly string[] Different = ["repl-diskless-sync-delay", "repl-diskless-load", "repl-backlog-size", "replica-lazy-flush", "slave-lazy-flush",
+    private static readonly string[] Different = ["repl-diskless-sync-delay", "repl-diskless-load", "repl-backlog-size", "replica-lazy-flush",
+        "slave-lazy-flush",
         "replica-ignore-disk-write-errors", "replica-announce-ip", "slave-announce-ip", "repl-timeout"];
 
     [RequiresProgram("redis-server")]
@@ -144,7 +145,8 @@ public sealed class SettingsTests
     }
 
     private static bool IsOfReplication(string field) => !field.StartsWith("reply", StringComparison.Ordinal)
-        && (field.Contains("repl", StringComparison.Ordinal) || field.Contains("sync_", StringComparison.Ordinal) || field.Contains("slave", StringComparison.Ordinal));
+        && (field.Contains("repl", StringComparison.Ordinal) || field.Contains("sync_", StringComparison.Ordinal)
+            || field.Contains("slave", StringComparison.Ordinal));
 
     private static async Task<SortedDictionary<string, string>> ParametersAsync(IServer server, string pattern)
     {

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>Replays administrators' tutorials on replication and Sentinel at our nodes and sentinels, with the commands of Redis 3.2 (slaveof, slave) and 7.0 (replicaof, replica). Outputs are compared except for ports and ids.</summary>
+/// <summary>
+/// Replays administrators' tutorials on replication and Sentinel at our nodes and sentinels, with the commands of Redis 3.2 (slaveof, slave) and 7.0
+/// (replicaof, replica). Outputs are compared except for ports and ids.
+/// </summary>
 public sealed class NotesScenarioTests
 {
     [Theory]
@@ -15,13 +18,15 @@ public sealed class NotesScenarioTests
         using var two = await DataNode.StartAsync();
         using var three = await DataNode.StartAsync();
         Assert.Equal(
-            ["# Replication", "role:master", "connected_slaves:0", "master_failover_state:no-failover", "master_replid", "master_replid2", "master_repl_offset", "second_repl_offset:-1"],
+            ["# Replication", "role:master", "connected_slaves:0", "master_failover_state:no-failover", "master_replid", "master_replid2", "master_repl_offset",
+                "second_repl_offset:-1"],
             (await ReplicationAsync(one)).Take(8).Select(WithoutNumbers));
         foreach (var node in new[] { two, three })
         {
             Assert.Equal("OK", (await node.CallAsync(follow, "127.0.0.1", $"{one.Port}")).Text);
             await LinkIsAsync(node, "up");
-            Assert.Equal(["role:slave", "master_host:127.0.0.1", $"master_port:{one.Port}", "master_link_status:up"], (await ReplicationAsync(node)).Skip(1).Take(4));
+            Assert.Equal(
+                ["role:slave", "master_host:127.0.0.1", $"master_port:{one.Port}", "master_link_status:up"], (await ReplicationAsync(node)).Skip(1).Take(4));
         }
         var lines = await ReplicationAsync(one);
         Assert.Equal(["role:master", "connected_slaves:2"], lines.Skip(1).Take(2));
@@ -43,7 +48,8 @@ public sealed class NotesScenarioTests
         await LinkIsAsync(three, "up");
         // In a partial resynchronisation the link is up before the missing writes have arrived.
         await Eventually.TrueAsync("what was written at the new master", async () => (await three.CallAsync("get", "a")).Text == "20");
-        Assert.Equal(["role:slave", "master_host:127.0.0.1", $"master_port:{two.Port}", "master_link_status:up"], (await ReplicationAsync(three)).Skip(1).Take(4));
+        Assert.Equal(
+            ["role:slave", "master_host:127.0.0.1", $"master_port:{two.Port}", "master_link_status:up"], (await ReplicationAsync(three)).Skip(1).Take(4));
     }
 
     [Theory]
@@ -52,7 +58,8 @@ public sealed class NotesScenarioTests
     public async Task One_sentinel_replaces_a_master_that_was_shut_down_and_converts_it_when_it_returns(string list)
     {
         using var servers = await WatchedServers.StartAsync(areOurs: true);
-        await using var group = await SentinelGroup.StartAsync(servers.MasterPort, replicas: 2, ours: 1, redis: 0, quorum: 1, masterSettings: "down-after = 2s");
+        await using var group = await SentinelGroup.StartAsync(
+            servers.MasterPort, replicas: 2, ours: 1, redis: 0, quorum: 1, masterSettings: "down-after = 2s");
         var sentinel = group.OurPorts[0];
         using var events = await RespConnection.OpenAsync(sentinel);
         Assert.Equal("psubscribe", (await events.CallAsync("PSUBSCRIBE", "*"))[0].Text);
@@ -82,7 +89,8 @@ public sealed class NotesScenarioTests
         servers.Start(old, masterPort: null);
         Assert.Contains($"+convert-to-slave {Slave(old, now)}", await UntilAsync(events, "+convert-to-slave"));
         await Eventually.TrueAsync("the old master follows", async () =>
-            (await RespConnection.OnceAsync(old, "info", "replication")).Text.Contains($"role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:{now}\r\nmaster_link_status:up", StringComparison.Ordinal));
+            (await RespConnection.OnceAsync(old, "info", "replication")).Text
+                .Contains($"role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:{now}\r\nmaster_link_status:up", StringComparison.Ordinal));
         Assert.Equal(2, (await RespConnection.OnceAsync(sentinel, "SENTINEL", list, "mymaster")).Items.Count);
     }
 
@@ -108,7 +116,8 @@ public sealed class NotesScenarioTests
     public async Task A_replica_is_chosen_by_the_priorities_that_were_set_and_the_failover_asked_for()
     {
         using var servers = await WatchedServers.StartAsync(areOurs: true);
-        await using var group = await SentinelGroup.StartAsync(servers.MasterPort, replicas: 2, ours: 3, redis: 0, masterSettings: "down-after = 3s, failover-timeout = 18s");
+        await using var group = await SentinelGroup.StartAsync(
+            servers.MasterPort, replicas: 2, ours: 3, redis: 0, masterSettings: "down-after = 3s, failover-timeout = 18s");
         var excluded = servers.Ports[1];
         Assert.Equal(["slave-priority", "100"], (await RespConnection.OnceAsync(excluded, "config", "get", "slave-priority")).Items.Select(item => item.Text));
         Assert.Equal("OK", (await RespConnection.OnceAsync(excluded, "config", "set", "slave-priority", "0")).Text);

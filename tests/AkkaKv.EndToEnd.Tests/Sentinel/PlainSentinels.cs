@@ -3,7 +3,8 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
 /// <summary>
-/// Sentinels as processes that are started as Redis's usually are: each knows its port and where the master is, and nothing of the others. Ours come first, then real redis-sentinels.
+/// Sentinels as processes that are started as Redis's usually are: each knows its port and where the master is, and nothing of the others. Ours come first,
+/// then real redis-sentinels.
 /// </summary>
 internal sealed class PlainSentinels : IDisposable
 {

@@ -31,7 +31,8 @@ public sealed class PlainSentinelsTests
             (await RespConnection.OnceAsync(sentinels.Ports[0], "SENTINEL", "sentinels", "mymaster")).Items.Count == 2);
         Assert.Equal(master, await SentinelGroup.MasterPortAsync(sentinels.Ports[0]));
         await Eventually.TrueAsync("it has no majority", async () =>
-            (await RespConnection.OnceAsync(sentinels.Ports[0], "SENTINEL", "ckquorum", "mymaster")).Text.StartsWith("NOQUORUM 1 usable", StringComparison.Ordinal));
+            (await RespConnection.OnceAsync(sentinels.Ports[0], "SENTINEL", "ckquorum", "mymaster")).Text.StartsWith("NOQUORUM 1 usable",
+                StringComparison.Ordinal));
     }
 
     [Fact]
@@ -42,7 +43,8 @@ public sealed class PlainSentinelsTests
         var away = FreePorts.Block(3);
         using var sentinels = new PlainSentinels(
             master.MasterPort, ours: 1, redis: 0, $"id={id}", "current-epoch=7", "masters.mymaster.config-epoch=6", "masters.mymaster.leader-epoch=7",
-            $"masters.mymaster.known-sentinels={second} 127.0.0.1 {away},{third} 127.0.0.1 {away + 1}", $"masters.mymaster.known-replicas=127.0.0.1 {away + 2}");
+            $"masters.mymaster.known-sentinels={second} 127.0.0.1 {away},{third} 127.0.0.1 {away + 1}",
+            $"masters.mymaster.known-replicas=127.0.0.1 {away + 2}");
         var port = sentinels.Ports[0];
         await Eventually.TrueAsync("the sentinel", async () => (await RespConnection.OnceAsync(port, "SENTINEL", "myid")).Text == id);
         Assert.Equal(("6", "1", "2"), await KnownAsync(port));
@@ -68,7 +70,8 @@ public sealed class PlainSentinelsTests
         var master = servers.MasterPort;
         foreach (var leader in new[] { sentinels.Ports[0], sentinels.Ports[^1] })
         {
-            await Eventually.TrueAsync($"sentinel {leader} leads", async () => (await RespConnection.OnceAsync(leader, "SENTINEL", "failover", "mymaster")).Text == "OK");
+            await Eventually.TrueAsync(
+                $"sentinel {leader} leads", async () => (await RespConnection.OnceAsync(leader, "SENTINEL", "failover", "mymaster")).Text == "OK");
             master = await SentinelGroup.SettledAsync(sentinels.Ports, servers.Ports, old: master);
             // A redis-sentinel that hears of another failover before its own has ended can stay with the wrong master.
             await Eventually.TrueAsync($"sentinel {leader} has ended", async () =>

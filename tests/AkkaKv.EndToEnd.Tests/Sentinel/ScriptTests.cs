@@ -36,7 +36,8 @@ public sealed class ScriptTests : IDisposable
         ];
         await Eventually.TrueAsync("the scripts' log", async () => !expected.Except(await File.ReadAllLinesAsync(log)).Any());
         Assert.Single(await File.ReadAllLinesAsync(log), line => line.StartsWith("reconfig", StringComparison.Ordinal));
-        await Eventually.TrueAsync("no script is left", async () => (await RespConnection.OnceAsync(group.OurPorts[0], "SENTINEL", "pending-scripts")).Items.Count == 0);
+        await Eventually.TrueAsync(
+            "no script is left", async () => (await RespConnection.OnceAsync(group.OurPorts[0], "SENTINEL", "pending-scripts")).Items.Count == 0);
     }
 
     [RequiresProgram("redis-server", "redis-sentinel", "sh")]
@@ -66,7 +67,8 @@ public sealed class ScriptTests : IDisposable
         Assert.Equal("1", waiting["retry-num"].Text);
     }
 
-    private static async Task<Dictionary<string, RespValue>> PendingAsync(int port, string flags) => await Eventually.ResultAsync($"a {flags} script", async () =>
+    private static async Task<Dictionary<string, RespValue>> PendingAsync(int port, string flags) =>
+        await Eventually.ResultAsync($"a {flags} script", async () =>
     {
         var jobs = (await RespConnection.OnceAsync(port, "SENTINEL", "pending-scripts")).Items;
         return jobs.Select(job => job.Items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1])).FirstOrDefault(job => job["flags"].Text == flags);

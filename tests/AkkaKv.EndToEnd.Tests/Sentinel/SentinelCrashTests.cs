@@ -17,7 +17,8 @@ namespace AkkaKv.EndToEnd.Tests.Sentinel;
 public sealed class SentinelCrashTests : IAsyncLifetime
 {
     private readonly TestDirectory _directory = new();
-    private readonly ActorSystem _system = ActorSystem.Create("crash", ConfigurationFactory.ParseString("akka.loglevel = OFF").WithFallback(ActorSystemConfiguration.Defaults));
+    private readonly ActorSystem _system = ActorSystem.Create(
+        "crash", ConfigurationFactory.ParseString("akka.loglevel = OFF").WithFallback(ActorSystemConfiguration.Defaults));
     private readonly RecordedProcess _process = new();
     private readonly int _port = FreePorts.One();
     private IActorRef _sentinel = ActorRefs.Nobody;
@@ -38,7 +39,8 @@ public sealed class SentinelCrashTests : IAsyncLifetime
         _system.RunOn(machine);
 
         // SHUTDOWN makes the monitor fail in the sentinel's own turn, so the next request of a pipeline goes to the failed one.
-        _sentinel = _system.ActorOf(SentinelActor.Props(machine, loaded.Settings!, new TlsContext(loaded.Settings!.Tls), new TrafficCounters(), () => _monitor.Tell(Kill.Instance)), "sentinel");
+        _sentinel = _system.ActorOf(SentinelActor.Props(machine, loaded.Settings!, new TlsContext(loaded.Settings!.Tls), new TrafficCounters(),
+            () => _monitor.Tell(Kill.Instance)), "sentinel");
         await _sentinel.Ask<Listening>(Listen.Instance, Eventually.DefaultDeadline);
         _monitor = await _system.ActorSelection("/user/sentinel/mymaster").ResolveOne(Eventually.DefaultDeadline);
     }

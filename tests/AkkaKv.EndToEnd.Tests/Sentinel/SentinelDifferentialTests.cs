@@ -40,17 +40,22 @@ public sealed class SentinelDifferentialTests
         "SENTINEL config set resolve-hostnames maybe", "SENTINEL config set announce-hostnames no", "SENTINEL config set sentinel-user bob",
         "SENTINEL config get sentinel-user", "SENTINEL config set sentinel-user ", "SENTINEL debug foo 3", "SENTINEL debug info-period",
         "SENTINEL debug info-period 0", "SENTINEL debug info-period 10000", "SENTINEL debug info-period x",
-        "ROLE", "ROLE x", "PING", "PING a", "PING a b", "PUBLISH a b", "PUBLISH __sentinel__:hello nonsense", "PUBLISH a", "SUBSCRIBE", "UNSUBSCRIBE", "PUNSUBSCRIBE",
+        "ROLE", "ROLE x", "PING", "PING a", "PING a b", "PUBLISH a b", "PUBLISH __sentinel__:hello nonsense", "PUBLISH a", "SUBSCRIBE", "UNSUBSCRIBE",
+        "PUNSUBSCRIBE",
         "GET a", "SET a b", "MULTI", "CONFIG GET port", "DEBUG sleep 0", "ECHO a", "TIME", "RESET", "SLAVEOF no one", "REPLICAOF no one", "LATENCY latest",
-        "AUTH", "AUTH a", "AUTH a b", "AUTH a b c", "AUTH default x", "HELLO 1", "HELLO x", "HELLO 2 foo", "HELLO 2 AUTH a b", "ACL", "ACL foo", "ACL WHOAMI", "ACL USERS",
-        "ACL LIST", "ACL GETUSER default", "ACL GETUSER nobody", "ACL CAT", "ACL WHOAMI x", "ACL CAT nothing", "CLIENT", "CLIENT foo", "CLIENT GETNAME", "CLIENT SETNAME",
+        "AUTH", "AUTH a", "AUTH a b", "AUTH a b c", "AUTH default x", "HELLO 1", "HELLO x", "HELLO 2 foo", "HELLO 2 AUTH a b", "ACL", "ACL foo",
+        "ACL WHOAMI", "ACL USERS",
+        "ACL LIST", "ACL GETUSER default", "ACL GETUSER nobody", "ACL CAT", "ACL WHOAMI x", "ACL CAT nothing", "CLIENT", "CLIENT foo", "CLIENT GETNAME",
+        "CLIENT SETNAME",
         "CLIENT SETNAME me", "CLIENT GETNAME", "CLIENT KILL", "CLIENT KILL 1.2.3.4:5", "CLIENT KILL ID 999999", "CLIENT KILL TYPE foo", "CLIENT KILL foo bar",
         "CLIENT NO-EVICT on", "CLIENT NO-EVICT foo", "CLIENT ID x", "COMMAND COUNT", "COMMAND COUNT x", "COMMAND foo", "COMMAND INFO nothing",
         "COMMAND INFO acl|cat", "COMMAND INFO sentinel|masters", "COMMAND INFO ping info publish role subscribe", "COMMAND GETKEYS get a",
         "CLIENT LIST foo", "CLIENT LIST ID 999", "CLIENT LIST ID x", "CLIENT LIST TYPE pubsub", "CLIENT LIST TYPE foo", "CLIENT KILL USER nobody",
         "CLIENT GETREDIR", "CLIENT TRACKINGINFO", "SHUTDOWN foo", "SHUTDOWN SAVE NOSAVE", "SHUTDOWN ABORT NOW",
-        "ACL SETUSER", "ACL SETUSER q on >pw +@all -@admin &+s*", "ACL GETUSER q", "ACL SETUSER q -@all +ping +sentinel|masters +sentinel|foo", "ACL SETUSER q +get",
-        "ACL SETUSER q -@all +sentinel|masters (+info ~x)", "ACL GETUSER q", "ACL LIST", "ACL DRYRUN q ping", "ACL DRYRUN q sentinel myid", "ACL DRYRUN q get x", "ACL DRYRUN nobody ping",
+        "ACL SETUSER", "ACL SETUSER q on >pw +@all -@admin &+s*", "ACL GETUSER q", "ACL SETUSER q -@all +ping +sentinel|masters +sentinel|foo",
+        "ACL SETUSER q +get",
+        "ACL SETUSER q -@all +sentinel|masters (+info ~x)", "ACL GETUSER q", "ACL LIST", "ACL DRYRUN q ping", "ACL DRYRUN q sentinel myid",
+        "ACL DRYRUN q get x", "ACL DRYRUN nobody ping",
         "ACL LOG RESET", "ACL LOG", "ACL LOG x", "ACL GENPASS x", "ACL GENPASS 0", "ACL SAVE", "ACL LOAD", "ACL DELUSER q nobody", "ACL DELUSER default",
     ];
 
@@ -58,7 +63,8 @@ public sealed class SentinelDifferentialTests
     public async Task Requests_get_the_replies_of_redis()
     {
         using var servers = await WatchedServers.StartAsync(areOurs: false, count: 2);
-        await using var group = await SentinelGroup.StartAsync(servers.MasterPort, replicas: 1, ours: 1, redis: 1, quorum: 1, masterSettings: "failover-timeout = 10s");
+        await using var group = await SentinelGroup.StartAsync(
+            servers.MasterPort, replicas: 1, ours: 1, redis: 1, quorum: 1, masterSettings: "failover-timeout = 10s");
         using var ours = await RespConnection.OpenAsync(group.OurPorts[0]);
         using var redis = await RespConnection.OpenAsync(group.RedisPorts[0]);
         var differences = new List<string>();
@@ -78,7 +84,8 @@ public sealed class SentinelDifferentialTests
     public async Task Masters_replicas_and_sentinels_show_the_fields_of_redis_in_both_protocols()
     {
         using var servers = await WatchedServers.StartAsync(areOurs: false, count: 2);
-        await using var group = await SentinelGroup.StartAsync(servers.MasterPort, replicas: 1, ours: 1, redis: 1, quorum: 1, masterSettings: "failover-timeout = 10s");
+        await using var group = await SentinelGroup.StartAsync(
+            servers.MasterPort, replicas: 1, ours: 1, redis: 1, quorum: 1, masterSettings: "failover-timeout = 10s");
         using var ours = await RespConnection.OpenAsync(group.OurPorts[0]);
         using var redis = await RespConnection.OpenAsync(group.RedisPorts[0]);
         foreach (var version in new[] { "2", "3" })
@@ -99,7 +106,8 @@ public sealed class SentinelDifferentialTests
                 Fields((await redis.CallAsync("SENTINEL", "sentinels", "mymaster"))[0]).Select(field => field.Name),
                 Fields((await ours.CallAsync("SENTINEL", "sentinels", "mymaster"))[0]).Select(field => field.Name));
             Assert.Equal(
-                Fields(await redis.CallAsync("SENTINEL", "debug")).Select(field => field.Name), Fields(await ours.CallAsync("SENTINEL", "debug")).Select(field => field.Name));
+                Fields(await redis.CallAsync("SENTINEL", "debug")).Select(field => field.Name),
+                Fields(await ours.CallAsync("SENTINEL", "debug")).Select(field => field.Name));
             Assert.Equal(await SentinelSectionAsync(redis), await SentinelSectionAsync(ours));
             Assert.Equal(Shape(await redis.CallAsync("SENTINEL", "info-cache", "mymaster")), Shape(await ours.CallAsync("SENTINEL", "info-cache", "mymaster")));
         }

@@ -26,7 +26,8 @@ internal sealed class SentinelGroup : IAsyncDisposable
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     private readonly TestDirectory _directory = new();
-    private readonly ActorSystem _system = ActorSystem.Create("group", ConfigurationFactory.ParseString("akka.loglevel = WARNING").WithFallback(ActorSystemConfiguration.Defaults));
+    private readonly ActorSystem _system = ActorSystem.Create(
+        "group", ConfigurationFactory.ParseString("akka.loglevel = WARNING").WithFallback(ActorSystemConfiguration.Defaults));
     private readonly List<IActorRef> _ours = [];
     private readonly List<TestProcess> _redis = [];
     private readonly int _masterPort;
@@ -101,7 +102,8 @@ internal sealed class SentinelGroup : IAsyncDisposable
             await connection.CallAsync("AUTH", password);
         }
 
-        return (await connection.CallAsync("INFO", "sentinel")).Text.Split("\r\n").FirstOrDefault(line => line.StartsWith("master0:", StringComparison.Ordinal));
+        return (await connection.CallAsync("INFO", "sentinel")).Text.Split("\r\n")
+            .FirstOrDefault(line => line.StartsWith("master0:", StringComparison.Ordinal));
     }
 
     /// <summary>Waits until all name the same master, another one than <paramref name="old"/>, and returns its port.</summary>
@@ -126,8 +128,8 @@ internal sealed class SentinelGroup : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until all name the same master, another one than <paramref name="old"/>, and the other servers follow it; returns its port. On a busy machine the first new master may have been
-    /// missed as well, and replaced.
+    /// Waits until all name the same master, another one than <paramref name="old"/>, and the other servers follow it; returns its port. On a busy machine the
+    /// first new master may have been missed as well, and replaced.
     /// </summary>
     public Task<int> SettledAsync(IReadOnlyCollection<int> servers, int old) => SettledAsync(Ports, servers, old);
 
@@ -219,7 +221,8 @@ internal sealed class SentinelGroup : IAsyncDisposable
         var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [file], [], new Dictionary<string, string>());
         Assert.Empty(loaded.Problems);
         NodeSettings settings = loaded.Settings!;
-        _ours[index] = _system.ActorOf(SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}-{Guid.NewGuid():N}");
+        _ours[index] = _system.ActorOf(SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }),
+            $"sentinel-{index}-{Guid.NewGuid():N}");
         await _ours[index].Ask<Listening>(Listen.Instance, Deadline);
     }
 

@@ -26,7 +26,8 @@ internal sealed class SentinelTrio : IAsyncDisposable
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     private readonly TestDirectory _directory = new();
-    private readonly ActorSystem _system = ActorSystem.Create("trio", ConfigurationFactory.ParseString("akka.loglevel = WARNING").WithFallback(ActorSystemConfiguration.Defaults));
+    private readonly ActorSystem _system = ActorSystem.Create(
+        "trio", ConfigurationFactory.ParseString("akka.loglevel = WARNING").WithFallback(ActorSystemConfiguration.Defaults));
     private readonly IActorRef[] _sentinels = new IActorRef[Count];
     private readonly Dictionary<int, TestProcess> _servers = [];
 
@@ -124,7 +125,8 @@ internal sealed class SentinelTrio : IAsyncDisposable
         var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [file], [], new Dictionary<string, string>());
         Assert.Empty(loaded.Problems);
         NodeSettings settings = loaded.Settings!;
-        _sentinels[index] = _system.ActorOf(SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}");
+        _sentinels[index] = _system.ActorOf(
+            SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}");
         await _sentinels[index].Ask<Listening>(Listen.Instance, Deadline);
     }
 

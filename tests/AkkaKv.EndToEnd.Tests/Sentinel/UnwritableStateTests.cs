@@ -17,7 +17,8 @@ public sealed class UnwritableStateTests : IDisposable
         [
             "node", .. new[]
             {
-                "roles=[sentinel]", "name=alone", $"data-dir={_directory.FullName}", "sentinel.host=127.0.0.1", $"sentinel.port={_port}", "sentinel.voters=[alone]",
+                "roles=[sentinel]", "name=alone", $"data-dir={_directory.FullName}", "sentinel.host=127.0.0.1", $"sentinel.port={_port}",
+                "sentinel.voters=[alone]",
                 "sentinel.masters.mymaster.host=127.0.0.1", $"sentinel.masters.mymaster.port={FreePorts.One()}", "sentinel.masters.mymaster.quorum=1",
             }.SelectMany(set => new[] { "--set", $"akkakv.{set}" }),
         ]);
@@ -46,7 +47,8 @@ public sealed class UnwritableStateTests : IDisposable
 
         File.Delete(state);
         Directory.Move(state + ".away", state);
-        await Eventually.TrueAsync("a state that is written", async () => (await CallAsync("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "5000")).Text == "OK");
+        await Eventually.TrueAsync(
+            "a state that is written", async () => (await CallAsync("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "5000")).Text == "OK");
     }
 
     private Task<Protocol.RespValue> CallAsync(params string[] request) => RespConnection.OnceAsync(_port, request);

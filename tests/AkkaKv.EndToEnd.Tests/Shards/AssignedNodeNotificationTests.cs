@@ -50,7 +50,8 @@ public sealed class AssignedNodeNotificationTests : IDisposable
     {
         string[] settings =
         [
-            node == Sentinel ? "roles=sentinel" : "roles=data", $"{(node == Sentinel ? "sentinel" : "gateway")}.port={_ports + node}", $"name=n{node}", $"data-dir={_directory.FullName}",
+            node == Sentinel ? "roles=sentinel" : "roles=data", $"{(node == Sentinel ? "sentinel" : "gateway")}.port={_ports + node}", $"name=n{node}",
+            $"data-dir={_directory.FullName}",
             "shards=*", "nodes-per-shard=1", "sentinel.voters=n0", "sentinel.master-defaults.quorum=1",
             $"cluster.port={_ports + NodeCount + node}", $"cluster.seeds=127.0.0.1:{_ports + NodeCount}", "cluster.secret=known to all of them",
         ];

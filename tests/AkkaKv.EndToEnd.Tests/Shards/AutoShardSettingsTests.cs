@@ -89,7 +89,8 @@ public sealed class AutoShardSettingsTests : IDisposable
         {
             foreach (int number in numbers)
             {
-                if (QuorumReport.TryRead(await RespConnection.InfoAsync(_basePort + Data + number, "replication", "quorum_standing")) is not { IsWhole: true } quorum
+                if (QuorumReport.TryRead(
+                    await RespConnection.InfoAsync(_basePort + Data + number, "replication", "quorum_standing")) is not { IsWhole: true } quorum
                     || !numbers.Where(other => quorum.Members.Contains($"127.0.0.1:{_basePort + Data + other}")).Select(ZoneOf).SequenceEqual([1, 2, 3]))
                 {
                     return false;
@@ -116,7 +117,8 @@ public sealed class AutoShardSettingsTests : IDisposable
         {
             foreach (string key in keys)
             {
-                await Eventually.TrueAsync($"a write to {key}", async () => !(await RespConnection.OnceAsync(_basePort, "SADD", key, member)).IsError, Patience);
+                await Eventually.TrueAsync(
+                    $"a write to {key}", async () => !(await RespConnection.OnceAsync(_basePort, "SADD", key, member)).IsError, Patience);
             }
         }
     }
@@ -130,14 +132,16 @@ public sealed class AutoShardSettingsTests : IDisposable
         string master = (await RespConnection.OnceAsync(_basePort + Data + (await NodesAsync()).Single(node => node.IsMaster).Number, "CLUSTER", "MYID")).Text;
         int port = _basePort + Data + 4;
         StartData(4);
-        await Eventually.TrueAsync("a node without a place", async () => (await RespConnection.OnceAsync(port, "CLUSTER", "INFO")).Text.Contains("known_nodes:1\r", StringComparison.Ordinal), Patience);
+        await Eventually.TrueAsync("a node without a place",
+            async () => (await RespConnection.OnceAsync(port, "CLUSTER", "INFO")).Text.Contains("known_nodes:1\r", StringComparison.Ordinal), Patience);
 
         (int code, string output) = await TestProcess.RunAsync(
             "redis-cli", "--cluster", "add-node", $"127.0.0.1:{port}", $"127.0.0.1:{_basePort + Data + 1}", "--cluster-slave", "--cluster-master-id", master);
         Assert.True(code == 0, output);
         await Eventually.TrueAsync("four nodes in the shard", async () => (await NodesAsync()).Count(node => node.SlotCount == 0) == 3, Patience);
         Assert.Equal("ERR I can only replicate a master, not a replica.", (await RespConnection.OnceAsync(
-            _basePort + Data + (await NodesAsync()).Single(node => node.IsMaster).Number, "CLUSTER", "REPLICATE", (await RespConnection.OnceAsync(port, "CLUSTER", "MYID")).Text)).Text);
+            _basePort + Data + (await NodesAsync()).Single(node => node.IsMaster).Number, "CLUSTER", "REPLICATE",
+            (await RespConnection.OnceAsync(port, "CLUSTER", "MYID")).Text)).Text);
 
         string id = (await RespConnection.OnceAsync(port, "CLUSTER", "MYID")).Text;
 
@@ -156,10 +160,12 @@ public sealed class AutoShardSettingsTests : IDisposable
                     .Any(line => line.StartsWith(id, StringComparison.Ordinal) && line.Split(' ') is [_, _, "slave", .., "connected"]), Patience);
         }
 
-        await Eventually.TrueAsync("the newcomer's link", async () => await RespConnection.InfoAsync(port, "replication", "master_link_status") == "up", Patience);
+        await Eventually.TrueAsync(
+            "the newcomer's link", async () => await RespConnection.InfoAsync(port, "replication", "master_link_status") == "up", Patience);
         (code, output) = await TestProcess.RunAsync("redis-cli", "--cluster", "del-node", $"127.0.0.1:{_basePort + Data + 1}", id);
         Assert.True(code == 0, output);
-        await Eventually.TrueAsync("a node without a place", async () => (await RespConnection.OnceAsync(port, "CLUSTER", "INFO")).Text.Contains("known_nodes:1\r", StringComparison.Ordinal), Patience);
+        await Eventually.TrueAsync("a node without a place",
+            async () => (await RespConnection.OnceAsync(port, "CLUSTER", "INFO")).Text.Contains("known_nodes:1\r", StringComparison.Ordinal), Patience);
     }
 
     private const int KeySlotCount = 16384;
@@ -188,7 +194,8 @@ public sealed class AutoShardSettingsTests : IDisposable
         string[] common =
         [
             "shards=*", "replication.quorum.nodes=*", "persistence.appendonly=on", $"data-dir={_directory.FullName}", "sentinel.replace-after=3s",
-            "sentinel.voters=s1,s2,s3", "sentinel.master-defaults.quorum=2", "sentinel.master-defaults.down-after=5s", $"router.sentinels=127.0.0.1:{_basePort + Sentinel + 1}",
+            "sentinel.voters=s1,s2,s3", "sentinel.master-defaults.quorum=2", "sentinel.master-defaults.down-after=5s",
+            $"router.sentinels=127.0.0.1:{_basePort + Sentinel + 1}",
             $"cluster.port={_basePort + port + RemotingOffset}", "cluster.secret=known to all of them",
             $"cluster.seeds={string.Join(',', Enumerable.Range(1, 3).Select(number => $"127.0.0.1:{_basePort + Sentinel + number + RemotingOffset}"))}",
         ];
@@ -219,7 +226,8 @@ public sealed class AutoShardSettingsTests : IDisposable
         (int, bool, int) Read(string[] words) => (
             int.Parse(words[1].Split(':', '@')[1], CultureInfo.InvariantCulture) - _basePort - Data,
             words[2].Contains("master", StringComparison.Ordinal),
-            words[8..].Select(range => range.Split('-')).Sum(range => int.Parse(range[^1], CultureInfo.InvariantCulture) - int.Parse(range[0], CultureInfo.InvariantCulture) + 1));
+            words[8..].Select(range => range.Split('-'))
+                .Sum(range => int.Parse(range[^1], CultureInfo.InvariantCulture) - int.Parse(range[0], CultureInfo.InvariantCulture) + 1));
     }
 
     /// <summary>Counts on through the router, whatever happens behind it.</summary>

@@ -11,7 +11,8 @@ public sealed class ClusterAdministrationTests
         using LocalCluster cluster = await LocalCluster.StartShardsAsync(shards: 2, replicas: 1, "--set", "akkakv.sentinel.master-defaults.down-after=10s");
         (int first, int second) = (cluster.BasePort + 1, cluster.BasePort + 1 + LocalCluster.ShardOffset);
         string sentinel = At(cluster.SentinelPorts[0]);
-        await Eventually.TrueAsync("the router serves", async () => (await RespConnection.OnceAsync(cluster.RouterPort, "MSET", "hello", "1", "foo", "2")).Text == "OK");
+        await Eventually.TrueAsync(
+            "the router serves", async () => (await RespConnection.OnceAsync(cluster.RouterPort, "MSET", "hello", "1", "foo", "2")).Text == "OK");
 
         await SaysAsync(0, "Nothing was changed", "pin", sentinel, "shard1", "--dry-run");
         await SaysAsync(1, "There is no shard 'shard9'", "pin", sentinel, "shard9");
@@ -20,7 +21,8 @@ public sealed class ClusterAdministrationTests
         await SaysAsync(0, "The balance is paused. Pinned: shard2.", "plan", At(cluster.SentinelPorts[2]));
         await SaysAsync(0, "Pinned from now on: none.", "unpin", sentinel, "shard2");
 
-        await SaysAsync(0, $"The slots 800-950 8000-8191 move from {At(first)} to {At(second)}.", "move", At(second + 1), "800-900,850-950", "8000-9000", "--dry-run");
+        await SaysAsync(
+            0, $"The slots 800-950 8000-8191 move from {At(first)} to {At(second)}.", "move", At(second + 1), "800-900,850-950", "8000-9000", "--dry-run");
         await SaysAsync(0, "gives its 8192 slots", "drain", At(first), "--shard", "--dry-run");
         await SaysAsync(0, $"gives its role to {At(first + 1)}", "drain", At(first), "--dry-run");
         Assert.Equal("1", (await RespConnection.OnceAsync(first, "GET", "hello")).Text);
@@ -32,7 +34,8 @@ public sealed class ClusterAdministrationTests
 
         // Without its replica the second shard cannot do without its master.
         await LocalCluster.KillAsync(second + 1);
-        await Eventually.TrueAsync("the replica is missed", async () => (await RespConnection.OnceAsync(second, "CLUSTER", "NODES")).Text.Contains("fail", StringComparison.Ordinal));
+        await Eventually.TrueAsync(
+            "the replica is missed", async () => (await RespConnection.OnceAsync(second, "CLUSTER", "NODES")).Text.Contains("fail", StringComparison.Ordinal));
         await SaysAsync(0, "The shard has no slots any more.", "drain", At(second));
         await LocalCluster.KillAsync(second);
         Assert.Equal(["1", "2"], (await RespConnection.OnceAsync(cluster.RouterPort, "MGET", "hello", "foo")).Items.Select(value => value.Text));

@@ -31,7 +31,8 @@ public sealed class ClusterClientTests(SharedShards shared)
         }
 
         string seed = $"127.0.0.1:{shared.SeedPorts.First()}";
-        (int code, string output) = await TestProcess.RunAsync("redis-cli", "--cluster", "import", seed, "--cluster-from", $"127.0.0.1:{single.Port}", "--cluster-replace");
+        (int code, string output) = await TestProcess.RunAsync(
+            "redis-cli", "--cluster", "import", seed, "--cluster-from", $"127.0.0.1:{single.Port}", "--cluster-replace");
         Assert.True(code == 0, output);
         Assert.Equal(0, (await single.CallAsync("DBSIZE")).Integer);
         for (int number = 0; number < 50; number++)
@@ -80,7 +81,8 @@ public sealed class ClusterClientTests(SharedShards shared)
             await RespConnection.OnceAsync(asked, "CONFIG", "SET", "cluster-preferred-endpoint-type", "ip");
         }
 
-        Task IsSentToAsync(string host) => Eventually.TrueAsync($"MOVED to {host}", async () => (await RespConnection.OnceAsync(asked, "GET", "foo")).Text == $"MOVED 12182 {host}:{named}");
+        Task IsSentToAsync(string host) =>
+            Eventually.TrueAsync($"MOVED to {host}", async () => (await RespConnection.OnceAsync(asked, "GET", "foo")).Text == $"MOVED 12182 {host}:{named}");
     }
 
     [RequiresProgram("redis-cli")]
@@ -93,7 +95,8 @@ public sealed class ClusterClientTests(SharedShards shared)
             await Eventually.TrueAsync($"down-after-milliseconds at {sentinel}", async () =>
             {
                 RespValue masters = await RespConnection.OnceAsync(sentinel, "SENTINEL", "MASTERS");
-                return masters.Items.Count(master => master.Items.SkipWhile(field => field.Text != "down-after-milliseconds").ElementAt(1).Text == "12345") == SharedShards.Count;
+                return masters.Items.Count(master => master.Items.SkipWhile(field => field.Text != "down-after-milliseconds")
+                    .ElementAt(1).Text == "12345") == SharedShards.Count;
             });
         }
     }
@@ -130,7 +133,8 @@ public sealed class ClusterClientTests(SharedShards shared)
         {
             await shared.FailOverAsync(shard);
             Dictionary<string, long> before = new(counted);
-            await Eventually.TrueAsync($"counting on all keys after the failover of shard {shard + 1}", () => Task.FromResult(keys.All(key => counted[key] > before[key] + 2)), TimeSpan.FromMinutes(2));
+            await Eventually.TrueAsync($"counting on all keys after the failover of shard {shard + 1}",
+                () => Task.FromResult(keys.All(key => counted[key] > before[key] + 2)), TimeSpan.FromMinutes(2));
         }
 
         await end.CancelAsync();

@@ -43,7 +43,8 @@ public sealed class ClusterIdentityTests : IDisposable
         using (RespConnection sentinel = await RespConnection.OpenAsync(_basePort + 2))
         {
             await sentinel.CallAsync("CLIENT", "SETNAME", $"sentinel-12345678-{id}-cmd");
-            Assert.StartsWith("ERR This node belongs to cluster", (await sentinel.CallAsync("REPLICAOF", "127.0.0.1", $"{_basePort + 1}")).Text, StringComparison.Ordinal);
+            Assert.StartsWith(
+                "ERR This node belongs to cluster", (await sentinel.CallAsync("REPLICAOF", "127.0.0.1", $"{_basePort + 1}")).Text, StringComparison.Ordinal);
             Assert.StartsWith("ERR This node belongs to cluster", (await sentinel.CallAsync("FAILOVER")).Text, StringComparison.Ordinal);
         }
 
@@ -71,7 +72,8 @@ public sealed class ClusterIdentityTests : IDisposable
     private void StartSentinel(int number, string[] settings) =>
         Start(number, number, ["roles=sentinel", $"sentinel.port={_basePort + number}", "sentinel.master-defaults.quorum=1", .. settings]);
 
-    private void StartData(int number, int sentinel, params string[] settings) => Start(number, sentinel, ["roles=data", $"gateway.port={_basePort + number}", .. settings]);
+    private void StartData(int number, int sentinel, params string[] settings) =>
+        Start(number, sentinel, ["roles=data", $"gateway.port={_basePort + number}", .. settings]);
 
     private void Start(int number, int seed, string[] settings)
     {
@@ -106,5 +108,6 @@ public sealed class ClusterIdentityTests : IDisposable
         Patience);
 
     private Task<string> IdOfAsync(int number) => Eventually.ResultAsync(
-        $"the cluster id at n{number}", async () => await RespConnection.InfoAsync(_basePort + number, "all", "cluster_id") is { } id && ClusterIds.IsId(id) ? id : null, Patience);
+        $"the cluster id at n{number}",
+        async () => await RespConnection.InfoAsync(_basePort + number, "all", "cluster_id") is { } id && ClusterIds.IsId(id) ? id : null, Patience);
 }

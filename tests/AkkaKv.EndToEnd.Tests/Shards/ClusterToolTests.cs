@@ -65,8 +65,13 @@ public sealed class ClusterToolTests : IDisposable
         foreach (int port in Ports)
         {
             string directory = Directory.CreateDirectory(Path.Combine(_directory.FullName, $"{port}")).FullName;
-            Dictionary<string, string> environment = new() { ["AKKAKV_SENTINEL_PORT"] = $"{port + (2 * NodeCount)}", ["AKKAKV_REDIS_VERSION"] = port == _basePort ? "8.8" : "7.0" };
-            _processes.Add(TestProcess.AkkaKv(environment, "redis-server", "--port", $"{port}", "--dir", directory, "--cluster-enabled", "yes", "--cluster-port", $"{port + NodeCount}"));
+            Dictionary<string, string> environment = new()
+            {
+                ["AKKAKV_SENTINEL_PORT"] = $"{port + (2 * NodeCount)}",
+                ["AKKAKV_REDIS_VERSION"] = port == _basePort ? "8.8" : "7.0",
+            };
+            _processes.Add(TestProcess.AkkaKv(
+                environment, "redis-server", "--port", $"{port}", "--dir", directory, "--cluster-enabled", "yes", "--cluster-port", $"{port + NodeCount}"));
         }
 
         foreach (int port in Ports)
@@ -85,7 +90,8 @@ public sealed class ClusterToolTests : IDisposable
             await Eventually.TrueAsync($"{string.Join(", ", counts)} slots at {asked}", async () =>
             {
                 RespValue ranges = await RespConnection.OnceAsync(asked, "CLUSTER", "SLOTS");
-                return Ports.Select(port => ranges.Items.Where(range => range[2][1].Integer == port).Sum(range => range[1].Integer - range[0].Integer + 1)).SequenceEqual(counts)
+                return Ports.Select(port => ranges.Items.Where(range => range[2][1].Integer == port).Sum(range => range[1].Integer - range[0].Integer + 1))
+                    .SequenceEqual(counts)
                     && (await RespConnection.OnceAsync(asked, "CLUSTER", "INFO")).Text.Contains("cluster_state:ok", StringComparison.Ordinal);
             }, Patience);
         }

@@ -45,7 +45,8 @@ public sealed class CreatedClusterTests : IDisposable
         }, Patience);
         _processes[0].Kill();
         await Eventually.TrueAsync("a replica in the place of the first master", async () =>
-            (await NodesAsync(1)).Count(line => line.Split(' ') is { Length: > 8 } words && !words[1].StartsWith($"{AddressOf(0)}@", StringComparison.Ordinal)) == 3, Patience);
+            (await NodesAsync(1))
+                .Count(line => line.Split(' ') is { Length: > 8 } words && !words[1].StartsWith($"{AddressOf(0)}@", StringComparison.Ordinal)) == 3, Patience);
         await StartAsync(0);
         await AssertWholeAsync();
 
@@ -65,7 +66,8 @@ public sealed class CreatedClusterTests : IDisposable
 
         await StartAsync(6);
         await RunAsync("--cluster", "add-node", AddressOf(6), AddressOf(1));
-        await Eventually.TrueAsync("the new master has its share", async () => (await NodesAsync(6)).Any(line => line.Contains("myself,master", StringComparison.Ordinal) && line.Split(' ').Length > 8), Patience);
+        await Eventually.TrueAsync("the new master has its share",
+            async () => (await NodesAsync(6)).Any(line => line.Contains("myself,master", StringComparison.Ordinal) && line.Split(' ').Length > 8), Patience);
         await AssertWholeAsync();
         await RunAsync("--cluster", "check", AddressOf(6));
     }
@@ -99,7 +101,8 @@ public sealed class CreatedClusterTests : IDisposable
                 appendonly yes
                 repl-diskless-sync-delay 0
                 """);
-            _processes[number] = TestProcess.AkkaKv(new Dictionary<string, string> { ["AKKAKV_SENTINEL_PORT"] = $"{_basePort + SentinelPorts + number}" }, "redis-server", file);
+            _processes[number] = TestProcess.AkkaKv(
+                new Dictionary<string, string> { ["AKKAKV_SENTINEL_PORT"] = $"{_basePort + SentinelPorts + number}" }, "redis-server", file);
         }
 
         foreach (int number in numbers)
@@ -116,7 +119,8 @@ public sealed class CreatedClusterTests : IDisposable
     }
 
     private Task ServesAsync(int number) => Eventually.TrueAsync(
-        "the cluster serves", async () => (await RespConnection.OnceAsync(_basePort + number, "CLUSTER", "INFO")).Text.Contains("cluster_state:ok", StringComparison.Ordinal), Patience);
+        "the cluster serves", async () =>
+            (await RespConnection.OnceAsync(_basePort + number, "CLUSTER", "INFO")).Text.Contains("cluster_state:ok", StringComparison.Ordinal), Patience);
 
     private async Task<string[]> NodesAsync(int number) =>
         (await RespConnection.OnceAsync(_basePort + number, "CLUSTER", "NODES")).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
@@ -125,7 +129,9 @@ public sealed class CreatedClusterTests : IDisposable
     private async Task<string> OfKeyAsync(params string[] request)
     {
         string text = (await RespConnection.OnceAsync(_basePort + 1, request)).Text;
-        return text.StartsWith("MOVED ", StringComparison.Ordinal) ? (await RespConnection.OnceAsync(int.Parse(text[(text.LastIndexOf(':') + 1)..]), request)).Text : text;
+        return text.StartsWith("MOVED ", StringComparison.Ordinal)
+            ? (await RespConnection.OnceAsync(int.Parse(text[(text.LastIndexOf(':') + 1)..]), request)).Text
+            : text;
     }
 
     private async Task AssertWholeAsync()

@@ -91,7 +91,8 @@ public sealed class RefusedMoveTests(SharedShards shared) : IAsyncLifetime
         try
         {
             await OkAsync(_source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{Slot}", $"{Slot}", "NODE", _targetId);
-            await Eventually.TrueAsync("the reason for the delay", async () => (await NewestMoveAsync()).Field("message").StartsWith("no replica", StringComparison.Ordinal));
+            await Eventually.TrueAsync(
+                "the reason for the delay", async () => (await NewestMoveAsync()).Field("message").StartsWith("no replica", StringComparison.Ordinal));
         }
         finally
         {

@@ -11,7 +11,8 @@ public sealed class RoleChangeCommandsTests(SharedShards shared)
     {
         int master = await shared.MasterPortAsync("shard1");
         int other = await shared.MasterPortAsync("shard2");
-        Assert.Equal($"ERR 127.0.0.1:{other} is the master of shard2, and this node belongs to shard1", (await RespConnection.OnceAsync(master, "REPLICAOF", "127.0.0.1", $"{other}")).Text);
+        Assert.Equal($"ERR 127.0.0.1:{other} is the master of shard2, and this node belongs to shard1",
+            (await RespConnection.OnceAsync(master, "REPLICAOF", "127.0.0.1", $"{other}")).Text);
     }
 
     [Fact]
@@ -24,7 +25,8 @@ public sealed class RoleChangeCommandsTests(SharedShards shared)
 
         Assert.Equal("OK", (await RespConnection.OnceAsync(replica, "REPLICAOF", "127.0.0.1", $"{other}")).Text);
         await Eventually.TrueAsync("the replica is led back", async () =>
-            await RespConnection.InfoAsync(replica, "replication", "master_port") == $"{master}" && await RespConnection.InfoAsync(replica, "replication", "master_link_status") == "up");
+            await RespConnection.InfoAsync(replica, "replication", "master_port") == $"{master}"
+                && await RespConnection.InfoAsync(replica, "replication", "master_link_status") == "up");
 
         // It goes on with what it had.
         Assert.Equal(syncs, await RespConnection.InfoAsync(master, "stats", "sync_full"));

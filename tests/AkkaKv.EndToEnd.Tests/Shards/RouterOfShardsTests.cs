@@ -18,14 +18,16 @@ public sealed class RouterOfShardsTests(SharedShards shared)
     public Task Node_redis_works(int resp) => NodeScripts.RunAsync("node-redis.mjs", shared.Cluster.RouterPort, $"node-redis-{resp}", resp);
 
     [NodeFact]
-    public Task The_client_side_cache_of_node_redis_hears_of_changes_in_every_shard() => NodeScripts.RunAsync("node-redis-cache.mjs", shared.Cluster.RouterPort, "cached");
+    public Task The_client_side_cache_of_node_redis_hears_of_changes_in_every_shard() =>
+        NodeScripts.RunAsync("node-redis-cache.mjs", shared.Cluster.RouterPort, "cached");
 
     [NodeFact]
     public Task Commands_that_ioredis_defines_run_in_pipelines_and_transactions_of_every_shard() =>
         NodeScripts.RunAsync("ioredis-scripts.mjs", shared.Cluster.RouterPort, "defined");
 
     [NodeFact]
-    public Task The_sharded_adapter_of_socket_io_reaches_the_sockets_of_all_servers() => NodeScripts.RunAsync("socket-io.mjs", shared.Cluster.RouterPort, "sockets");
+    public Task The_sharded_adapter_of_socket_io_reaches_the_sockets_of_all_servers() =>
+        NodeScripts.RunAsync("socket-io.mjs", shared.Cluster.RouterPort, "sockets");
 
     [NodeFact]
     public Task BullMQ_works() => NodeScripts.RunAsync("bullmq.mjs", shared.Cluster.RouterPort, "{bull}");
@@ -36,7 +38,8 @@ public sealed class RouterOfShardsTests(SharedShards shared)
     [Fact]
     public async Task StackExchange_Redis_sees_one_server()
     {
-        using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{shared.Cluster.RouterPort},connectTimeout=10000,allowAdmin=true");
+        using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(
+            $"127.0.0.1:{shared.Cluster.RouterPort},connectTimeout=10000,allowAdmin=true");
         IServer server = connection.GetServers().Single();
         Assert.Equal(ServerType.Standalone, server.ServerType);
         IDatabase database = connection.GetDatabase(5);

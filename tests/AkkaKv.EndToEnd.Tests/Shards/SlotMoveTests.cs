@@ -88,7 +88,8 @@ public sealed class SlotMoveTests(SharedShards shared)
         return [.. Enumerable.Range(0, slots.Items.Count).Select(i => ((int)slots[i][0].Integer, (int)slots[i][1].Integer, slots[i][2][2].Text))];
     }
 
-    private static async Task CountAsync(IDatabase database, string key, ConcurrentDictionary<string, long> counted, ConcurrentBag<string> errors, CancellationToken end)
+    private static async Task CountAsync(
+        IDatabase database, string key, ConcurrentDictionary<string, long> counted, ConcurrentBag<string> errors, CancellationToken end)
     {
         while (!end.IsCancellationRequested)
         {

@@ -52,9 +52,11 @@ public sealed class CertificateLoginTests : IDisposable
     {
         (int nodePort, int sentinelPort) = (FreePorts.One(), FreePorts.One());
         using TestProcess node = TestProcess.AkkaKv("valkey-server", Conf("node", nodePort, "requirepass x"));
-        using TestProcess sentinel = TestProcess.AkkaKv("valkey-sentinel", Conf("sentinel", sentinelPort, $"tls-replication yes\nsentinel monitor mymaster 127.0.0.1 {nodePort} 1"));
+        using TestProcess sentinel = TestProcess.AkkaKv(
+            "valkey-sentinel", Conf("sentinel", sentinelPort, $"tls-replication yes\nsentinel monitor mymaster 127.0.0.1 {nodePort} 1"));
         string[] settings = _authority.Settings(
-            0, "akkakv.roles=gateway", $"akkakv.data-dir={_directory.FullName}", $"akkakv.router.port={_port}", "akkakv.router.tls-links=on", $"akkakv.router.sentinels=127.0.0.1:{sentinelPort}");
+            0, "akkakv.roles=gateway", $"akkakv.data-dir={_directory.FullName}", $"akkakv.router.port={_port}", "akkakv.router.tls-links=on",
+            $"akkakv.router.sentinels=127.0.0.1:{sentinelPort}");
         using TestProcess router = TestProcess.AkkaKv(["node", .. settings.SelectMany(set => new[] { "--set", set })]);
         await Eventually.TrueAsync("the router reaches the master", async () => (await RespConnection.OnceAsync(_port, "AUTH", "x")).Text == "OK");
         Assert.Equal(NoLogin, (await RespConnection.OnceAsync(_port, "SET", "a", "b")).Text);

@@ -37,7 +37,8 @@ public sealed class ClusterRotationTests
         await WriteUntilAllLogAsync(cluster, writer, "Reloaded the TLS", times: 3);
 
         using var certificate = X509CertificateLoader.LoadCertificateFromFile(files.CertFile);
-        await AwaitMetricAsync(cluster, $"akkakv_tls_certificate_expiry_timestamp_seconds{{kind=\"server\"}} {new DateTimeOffset(certificate.NotAfter).ToUnixTimeSeconds()}");
+        await AwaitMetricAsync(
+            cluster, $"akkakv_tls_certificate_expiry_timestamp_seconds{{kind=\"server\"}} {new DateTimeOffset(certificate.NotAfter).ToUnixTimeSeconds()}");
         await AwaitMetricAsync(cluster, "akkakv_tls_reload_failed 0");
         foreach (var port in PortsOf(cluster))
         {
@@ -71,7 +72,8 @@ public sealed class ClusterRotationTests
 
     private static int[] PortsOf(LocalCluster cluster) => [cluster.RouterPort, .. cluster.DataPorts, .. cluster.SentinelPorts];
 
-    private static IEnumerable<string> LogsOf(LocalCluster cluster) => PortsOf(cluster).Select(port => File.ReadAllText(Path.ChangeExtension(cluster.ConfigurationFile(port), "log")));
+    private static IEnumerable<string> LogsOf(LocalCluster cluster) =>
+        PortsOf(cluster).Select(port => File.ReadAllText(Path.ChangeExtension(cluster.ConfigurationFile(port), "log")));
 
     private static async Task<RespConnection> OpenWriterAsync(LocalCluster cluster, SslClientAuthenticationOptions? client)
     {
@@ -84,7 +86,8 @@ public sealed class ClusterRotationTests
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         foreach (var port in PortsOf(cluster))
         {
-            await Eventually.TrueAsync(line, async () => (await http.GetStringAsync($"http://127.0.0.1:{port + LocalOptions.HttpOffset}/metrics")).Contains(line));
+            await Eventually.TrueAsync(
+                line, async () => (await http.GetStringAsync($"http://127.0.0.1:{port + LocalOptions.HttpOffset}/metrics")).Contains(line));
         }
     }
 
@@ -94,7 +97,8 @@ public sealed class ClusterRotationTests
         TestProcess.Signal(int.Parse(info.Split("process_id:")[1].Split('\r')[0], CultureInfo.InvariantCulture), "KILL");
     }
 
-    private Task WriteUntilAllLogAsync(LocalCluster cluster, RespConnection writer, string text, int times) => Eventually.TrueAsync($"{times} times '{text}'", async () =>
+    private Task WriteUntilAllLogAsync(LocalCluster cluster, RespConnection writer, string text, int times) =>
+        Eventually.TrueAsync($"{times} times '{text}'", async () =>
     {
         var reply = await writer.CallAsync("INCR", "writes");
         Assert.Equal((false, ++_writes), (reply.IsError, reply.Integer));

@@ -20,7 +20,8 @@ public sealed class TestAuthority : IDisposable
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
-        _authority = parent?.Sign(request, -2, 5).CopyWithPrivateKey(key) ?? request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-2), DateTimeOffset.UtcNow.AddDays(30));
+        _authority = parent?.Sign(request, -2, 5).CopyWithPrivateKey(key)
+            ?? request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-2), DateTimeOffset.UtcNow.AddDays(30));
         CaFile = _directory.Write("ca.crt", _authority.ExportCertificatePem());
         Node = Issue("node");
     }
@@ -37,7 +38,8 @@ public sealed class TestAuthority : IDisposable
     /// <summary>Settings of a node with a TLS port by these certificates.</summary>
     public string[] Settings(int tlsPort, params string[] more) =>
     [
-        $"akkakv.gateway.tls-port={tlsPort}", $"akkakv.tls.cert-file={Node.CertFile}", $"akkakv.tls.key-file={Node.KeyFile}", $"akkakv.tls.ca-file={CaFile}", .. more,
+        $"akkakv.gateway.tls-port={tlsPort}", $"akkakv.tls.cert-file={Node.CertFile}", $"akkakv.tls.key-file={Node.KeyFile}",
+        $"akkakv.tls.ca-file={CaFile}", .. more,
     ];
 
     /// <summary>Arguments that make redis-cli use TLS and show a certificate.</summary>
@@ -96,9 +98,11 @@ public sealed class TestAuthority : IDisposable
     private X509Certificate2 Sign(CertificateRequest request, int firstDay, int lastDay)
     {
         // All authorities have one name, as those of cert-manager do after a renewal.
-        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(_authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
+        request.CertificateExtensions.Add(
+            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(_authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         using var key = _authority.GetECDsaPrivateKey()!;
         var now = DateTimeOffset.UtcNow;
-        return request.Create(_authority.SubjectName, X509SignatureGenerator.CreateForECDsa(key), now.AddDays(firstDay), now.AddDays(lastDay), RandomNumberGenerator.GetBytes(8));
+        return request.Create(
+            _authority.SubjectName, X509SignatureGenerator.CreateForECDsa(key), now.AddDays(firstDay), now.AddDays(lastDay), RandomNumberGenerator.GetBytes(8));
     }
 }

@@ -19,7 +19,8 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
     [Fact]
     public async Task INFO_shows_listeners_certificates_and_the_event_loop()
     {
-        var info = (await node.CallAsync("INFO")).Text.Split("\r\n").Select(line => line.Split(':', 2)).Where(pair => pair is [not "module", _]).ToDictionary(pair => pair[0], pair => pair[1]);
+        var info = (await node.CallAsync("INFO")).Text.Split("\r\n").Select(line => line.Split(':', 2)).Where(pair => pair is [not "module", _])
+            .ToDictionary(pair => pair[0], pair => pair[1]);
         Assert.Equal($"name=tcp,bind=127.0.0.1,port={node.Node.Port}", info["listener0"]);
         Assert.Equal($"name=tls,bind=127.0.0.1,port={node.Port}", info["listener2"]);
         Assert.Equal(node.Known().ClientCertificateContext!.TargetCertificate.SerialNumber.TrimStart('0'), info["tls_server_cert_serial"].TrimStart('0'));
@@ -183,7 +184,8 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
     [RequiresProgram("redis-cli")]
     public async Task Redis_cli_uses_it()
     {
-        var (code, output) = await TestProcess.RunAsync("redis-cli", ["-h", "localhost", "-p", $"{node.Port}", .. node.Authority.RedisCli, "INCR", "tls:counter"]);
+        var (code,
+            output) = await TestProcess.RunAsync("redis-cli", ["-h", "localhost", "-p", $"{node.Port}", .. node.Authority.RedisCli, "INCR", "tls:counter"]);
         Assert.Equal((0, "1"), (code, output));
         (_, output) = await TestProcess.RunAsync("redis-cli", ["-p", $"{node.Port}", "--tls", "--cacert", node.Authority.CaFile, "PING"]);
         Assert.DoesNotContain("PONG", output);

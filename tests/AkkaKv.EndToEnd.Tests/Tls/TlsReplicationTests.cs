@@ -4,7 +4,9 @@ using static AkkaKv.EndToEnd.Tests.Replication.Servers;
 
 namespace AkkaKv.EndToEnd.Tests.Tls;
 
-/// <summary>tls-replication: the link of a replica to its master, between ours and with a real redis-server. Plain ports are only there to compare the data.</summary>
+/// <summary>
+/// tls-replication: the link of a replica to its master, between ours and with a real redis-server. Plain ports are only there to compare the data.
+/// </summary>
 public sealed class TlsReplicationTests : IDisposable
 {
     private readonly TestAuthority _authority = new();
@@ -87,7 +89,8 @@ public sealed class TlsReplicationTests : IDisposable
         await using var master = await InProcessNode.StartAsync(
             _authority.Settings(_masterPort, $"akkakv.tls.cert-file={certFile}", $"akkakv.tls.key-file={keyFile}"));
         using var replica = await DataNode.StartAsync(
-            _authority.Settings(_replicaPort, "akkakv.replication.tls=on", "akkakv.tls.verify-names=on", $"akkakv.replication.replicaof=127.0.0.1:{_masterPort}"));
+            _authority.Settings(
+                _replicaPort, "akkakv.replication.tls=on", "akkakv.tls.verify-names=on", $"akkakv.replication.replicaof=127.0.0.1:{_masterPort}"));
         await replica.Process.LineAsync("the certificate is not for this host");
         await using var careless = await OursAsync(FreePorts.One());
         await careless.FollowAsync(_masterPort);

@@ -36,7 +36,8 @@ public sealed class TlsSettingsTests : IDisposable
     [Fact]
     public async Task A_new_certificate_is_used_for_new_connections_and_a_bad_one_is_never_used()
     {
-        using var node = await DataNode.StartAsync(_authority.Settings(_port, "akkakv.tls.auth-clients=optional", "akkakv.gateway.users.default.rules=on nopass ~* &* +@all"));
+        using var node = await DataNode.StartAsync(
+            _authority.Settings(_port, "akkakv.tls.auth-clients=optional", "akkakv.gateway.users.default.rules=on nopass ~* &* +@all"));
         using var before = await RespConnection.OpenAsync(_port, _authority.Client());
         Assert.Equal("node", await SubjectAsync());
 
@@ -101,7 +102,8 @@ public sealed class TlsSettingsTests : IDisposable
     {
         using var directory = new TestDirectory();
         using var process = TestProcess.AkkaKv([
-            "node", .. _authority.Settings(_port, $"akkakv.gateway.port={FreePorts.One()}", $"akkakv.data-dir={directory.FullName}", set).SelectMany(given => new[] { "--set", given }),
+            "node", .. _authority.Settings(_port, $"akkakv.gateway.port={FreePorts.One()}", $"akkakv.data-dir={directory.FullName}", set)
+                .SelectMany(given => new[] { "--set", given }),
         ]);
         Assert.NotEqual(0, await process.EndAsync());
         Assert.Contains(expected, process.Output);
@@ -111,7 +113,8 @@ public sealed class TlsSettingsTests : IDisposable
     public async Task Chosen_ciphers_are_the_ones_that_are_used()
     {
         using var node = await DataNode.StartAsync(
-            _authority.Settings(_port, "akkakv.tls.ciphers=ECDHE-ECDSA-AES128-GCM-SHA256", "akkakv.tls.ciphersuites=TLS_AES_128_GCM_SHA256", "akkakv.tls.auth-clients=no"));
+            _authority.Settings(
+                _port, "akkakv.tls.ciphers=ECDHE-ECDSA-AES128-GCM-SHA256", "akkakv.tls.ciphersuites=TLS_AES_128_GCM_SHA256", "akkakv.tls.auth-clients=no"));
         Assert.Equal("PONG", (await RespConnection.OnceAsync(_port, _authority.Client(), "PING")).Text);
         var other = _authority.Client();
 #pragma warning disable CA1416 // The tests run where OpenSSL is.

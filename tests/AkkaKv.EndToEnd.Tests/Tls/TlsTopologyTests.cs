@@ -34,7 +34,8 @@ public sealed class TlsTopologyTests
         var pid = int.Parse(info.Split("process_id:")[1].Split('\r')[0], CultureInfo.InvariantCulture);
         TestProcess.Signal(pid, "KILL");
         await Eventually.TrueAsync("a sentinel that names another master", async () => await MasterAsync(basePort + 12, client) != master, Patience);
-        await Eventually.TrueAsync("the router's new master", async () => (await RespConnection.OnceAsync(basePort, client, "SET", "after", "1")).Text == "OK", Patience);
+        await Eventually.TrueAsync(
+            "the router's new master", async () => (await RespConnection.OnceAsync(basePort, client, "SET", "after", "1")).Text == "OK", Patience);
         Assert.Equal("value", (await RespConnection.OnceAsync(basePort, client, "GET", "key")).Text);
 
         await Eventually.TrueAsync(
@@ -51,7 +52,8 @@ public sealed class TlsTopologyTests
         using var directory = new TestDirectory();
         var basePort = FreePorts.Block(160);
         using var process = TestProcess.AkkaKv(
-            "local", "--tls", "--shards", "2", "--replicas", "0", "--base-port", $"{basePort}", "--data-dir", directory.FullName, "--set", "akkakv.sentinel.master-defaults.down-after=10s");
+            "local", "--tls", "--shards", "2", "--replicas", "0", "--base-port", $"{basePort}", "--data-dir", directory.FullName, "--set",
+            "akkakv.sentinel.master-defaults.down-after=10s");
         await process.LineAsync("Ready after", Patience);
         var client = Client(directory.FullName);
         await Eventually.TrueAsync("the router serves", async () => (await RespConnection.OnceAsync(basePort, client, "SET", "a", "0")).Text == "OK", Patience);

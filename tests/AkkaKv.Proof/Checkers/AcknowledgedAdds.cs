@@ -8,7 +8,10 @@ namespace AkkaKv.Proof.Checkers;
 /// <param name="Violations">The violations found.</param>
 public sealed record AddsCheckResult(int Acknowledged, int LostAsAllowed, IReadOnlyList<Violation> Violations);
 
-/// <summary>Accounts for every element: an acknowledged one is present unless its loss is allowed, a refused one is absent, none appears twice, and none appears without having been added.</summary>
+/// <summary>
+/// Accounts for every element: an acknowledged one is present unless its loss is allowed, a refused one is absent, none appears twice, and none appears without
+/// having been added.
+/// </summary>
 public static class AcknowledgedAdds
 {
     private const string Check = "acknowledged writes";
@@ -18,7 +21,8 @@ public static class AcknowledgedAdds
     /// <param name="history">The operations on it; all but additions are passed over.</param>
     /// <param name="content">What the key holds at the end.</param>
     /// <param name="allowed">When acknowledged writes may be lost; empty if never, as with WAIT for all replicas.</param>
-    public static AddsCheckResult Account(string key, IEnumerable<Operation> history, IReadOnlyCollection<string> content, IReadOnlyList<FailoverWindow> allowed)
+    public static AddsCheckResult Account(
+        string key, IEnumerable<Operation> history, IReadOnlyCollection<string> content, IReadOnlyList<FailoverWindow> allowed)
     {
         var violations = new List<Violation>();
         var seen = new HashSet<string>();

@@ -3,7 +3,9 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>Checks that a counter ends between the number of certain and of possible increments, and that no two increments return the same value under one master.</summary>
+/// <summary>
+/// Checks that a counter ends between the number of certain and of possible increments, and that no two increments return the same value under one master.
+/// </summary>
 public static class CounterTotals
 {
     private const string Check = "counters";

@@ -8,7 +8,10 @@ namespace AkkaKv.Proof.Checkers;
 /// <param name="Violations">One for each stretch that no order explains.</param>
 public sealed record LinearizabilityResult(int Stretches, int Undecided, IReadOnlyList<Violation> Violations);
 
-/// <summary>Checks that a register or counter is linearizable between failovers: each stretch of history has an order that explains every reply. An operation in flight at the border of a stretch may or may not take effect in it, and its reply is ignored.</summary>
+/// <summary>
+/// Checks that a register or counter is linearizable between failovers: each stretch of history has an order that explains every reply. An operation in flight
+/// at the border of a stretch may or may not take effect in it, and its reply is ignored.
+/// </summary>
 public static class Linearizability
 {
     /// <summary>The bound of one search, in operations tried.</summary>

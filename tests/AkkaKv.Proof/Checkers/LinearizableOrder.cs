@@ -121,7 +121,10 @@ public sealed class LinearizableOrder
         _first = Math.Min(_first, operation);
     }
 
-    /// <summary>The operations that may come next: those invoked before the earliest completion among the remaining required operations. Those that complete first are tried first.</summary>
+    /// <summary>
+    /// The operations that may come next: those invoked before the earliest completion among the remaining required operations. Those that complete first are
+    /// tried first.
+    /// </summary>
     private List<int> Candidates()
     {
         long firstEnd = Never;

@@ -3,7 +3,9 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>Checks that reads of a growing counter on one connection never decrease, even at a replica. Only writes lost in a failover may explain a smaller value.</summary>
+/// <summary>
+/// Checks that reads of a growing counter on one connection never decrease, even at a replica. Only writes lost in a failover may explain a smaller value.
+/// </summary>
 public static class MonotonicReads
 {
     /// <summary>Checks all connections that read the key.</summary>

@@ -2,7 +2,9 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>Accounts for every element of a queue. Each is popped at most once, and an acknowledged element may only be missing if a pop got no reply.</summary>
+/// <summary>
+/// Accounts for every element of a queue. Each is popped at most once, and an acknowledged element may only be missing if a pop got no reply.
+/// </summary>
 public static class QueueElements
 {
     private const string Check = "queues";
@@ -12,12 +14,14 @@ public static class QueueElements
     /// <param name="history">Pushes and pops.</param>
     /// <param name="left">What it holds at the end.</param>
     /// <param name="allowed">When acknowledged operations may be lost.</param>
-    public static IReadOnlyList<Violation> Violations(string key, IEnumerable<Operation> history, IReadOnlyCollection<string> left, IReadOnlyList<FailoverWindow> allowed)
+    public static IReadOnlyList<Violation> Violations(
+        string key, IEnumerable<Operation> history, IReadOnlyCollection<string> left, IReadOnlyList<FailoverWindow> allowed)
     {
         var violations = new List<Violation>();
         Operation[] operations = [.. history];
         Operation[] takings = [.. operations.Where(operation => operation is { Kind: OperationKind.Take, Outcome: Outcome.Acknowledged, Value: not null })];
-        var added = operations.Where(operation => operation.Kind == OperationKind.Add && operation.Outcome != Outcome.Refused).Select(add => add.Value!).ToHashSet();
+        var added = operations.Where(operation => operation.Kind == OperationKind.Add && operation.Outcome != Outcome.Refused)
+            .Select(add => add.Value!).ToHashSet();
         var taken = new HashSet<string>();
         foreach (Operation taking in takings)
         {
@@ -43,12 +47,15 @@ public static class QueueElements
         int unheard = operations.Count(operation => operation is { Kind: OperationKind.Take, Outcome: Outcome.Unknown });
         string[] missing =
         [
-            .. operations.Where(operation => operation is { Kind: OperationKind.Add, Outcome: Outcome.Acknowledged } && !MayBeLost(operation)).Select(add => add.Value!)
+            .. operations.Where(operation => operation is { Kind: OperationKind.Add, Outcome: Outcome.Acknowledged } && !MayBeLost(operation))
+                .Select(add => add.Value!)
                 .Where(element => !taken.Contains(element) && !left.Contains(element)),
         ];
         if (missing.Length > unheard)
         {
-            violations.Add(new Violation(Check, key, $"{missing.Length} acknowledged elements are gone, of which unanswered clients can have taken {unheard}: {string.Join(", ", missing.Take(10))}"));
+            violations.Add(
+                new Violation(Check, key, $"{missing.Length} acknowledged elements are gone, of which unanswered clients can have taken {unheard}: "
+                    + $"{string.Join(", ", missing.Take(10))}"));
         }
 
         return violations;

@@ -10,7 +10,8 @@ internal static class FuzzCommand
     /// <summary>Describes the command.</summary>
     public static Command Create()
     {
-        var command = new Command("fuzz", "Give random and mutated inputs to everything that parses bytes from outside; 0: nothing found, 1: inputs are written to files.");
+        var command = new Command(
+            "fuzz", "Give random and mutated inputs to everything that parses bytes from outside; 0: nothing found, 1: inputs are written to files.");
         var minutes = new Option<double>("--minutes") { Description = "How long, all targets together.", DefaultValueFactory = _ => 5 };
         var target = new Option<string>("--target") { Description = $"Only this one: {string.Join(", ", FuzzTargets.Names)}.", DefaultValueFactory = _ => "" };
         var seed = new Option<int>("--seed") { Description = "Decides all inputs.", DefaultValueFactory = _ => Environment.TickCount & 0xFFFFFF };
@@ -35,7 +36,8 @@ internal static class FuzzCommand
             }
 
             string[] targets = one.Length > 0 ? [one] : [.. FuzzTargets.Names];
-            var options = new FuzzOptions(targets, TimeSpan.FromMinutes(parsed.GetValue(minutes)) / targets.Length, parsed.GetValue(seed), parsed.GetValue(folder)!);
+            var options = new FuzzOptions(
+                targets, TimeSpan.FromMinutes(parsed.GetValue(minutes)) / targets.Length, parsed.GetValue(seed), parsed.GetValue(folder)!);
             Console.WriteLine($"seed {options.Seed}, {options.PerTarget.TotalSeconds:0} s for each target");
             return await FuzzSupervisor.RunAsync(options, Console.Out, cancel) ? 0 : 1;
         });

@@ -1,6 +1,8 @@
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>The inputs of one target from one seed, without end: the corpus first, then mutations of it, of generated inputs and of earlier mutations.</summary>
+/// <summary>
+/// The inputs of one target from one seed, without end: the corpus first, then mutations of it, of generated inputs and of earlier mutations.
+/// </summary>
 internal sealed class FuzzInputs(IFuzzTarget target, int seed)
 {
     private const int PoolMax = 512;

@@ -21,7 +21,8 @@ internal static class FuzzLoop
     /// <param name="isOver">Asked before each input, with the number of those that were run.</param>
     /// <param name="map">Which branches an input takes: those that take new ones are kept and changed further. Null: all are equal.</param>
     /// <param name="announce">Gets each input before it is run, so that it is known if the process dies.</param>
-    public static (long Count, FuzzFinding? Finding) Run(IFuzzTarget target, FuzzInputs inputs, Func<long, bool> isOver, BranchMap? map = null, Action<byte[]>? announce = null)
+    public static (long Count, FuzzFinding? Finding) Run(
+        IFuzzTarget target, FuzzInputs inputs, Func<long, bool> isOver, BranchMap? map = null, Action<byte[]>? announce = null)
     {
         for (long count = 0; ; count++)
         {

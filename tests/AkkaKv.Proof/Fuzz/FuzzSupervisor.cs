@@ -3,7 +3,10 @@ using AkkaKv.Proof.Fuzz.Coverage;
 
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>Runs each target in its own process. A crash, a hang or excessive memory use counts as a finding, like one that the target reports. The input is written to a file.</summary>
+/// <summary>
+/// Runs each target in its own process. A crash, a hang or excessive memory use counts as a finding, like one that the target reports. The input is written to
+/// a file.
+/// </summary>
 internal static class FuzzSupervisor
 {
     /// <summary>The exit code of a target's process that has written a finding itself.</summary>
@@ -45,7 +48,8 @@ internal static class FuzzSupervisor
         Directory.CreateDirectory(folder);
         string file = Path.Combine(folder, $"{target}-{Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(finding.Input))[..12]}");
         File.WriteAllBytes(file, finding.Input);
-        return $"{finding.What}\ninput of {finding.Input.Length} bytes; again: dotnet run -c Release --project tests/AkkaKv.Proof -- fuzz --target {target} --input {file}";
+        return $"{finding.What}\ninput of {finding.Input.Length} bytes; again: dotnet run -c Release --project tests/AkkaKv.Proof -- fuzz --target {target} "
+            + $"--input {file}";
     }
 
     private static Process Start(InstrumentedCopy copy, FuzzOptions options, string target, string current)

@@ -12,7 +12,10 @@ internal interface IFuzzTarget : IDisposable
     /// <summary>Generates a mostly well-formed input.</summary>
     byte[] Generate(Random random);
 
-    /// <summary>Runs one input. Expected rejections of bad input are caught here. Any other exception is a defect, including a <see cref="FuzzFindingException"/> for a wrong result.</summary>
+    /// <summary>
+    /// Runs one input. Expected rejections of bad input are caught here. Any other exception is a defect, including a <see cref="FuzzFindingException"/> for a
+    /// wrong result.
+    /// </summary>
     void Run(byte[] input);
 }
 

@@ -1,6 +1,9 @@
 namespace AkkaKv.Proof.Histories;
 
-/// <summary>A period in which one master was replaced by another. With asynchronous replication, the new master may lack writes acknowledged in it. Outside these periods there is one master, and every check must hold.</summary>
+/// <summary>
+/// A period in which one master was replaced by another. With asynchronous replication, the new master may lack writes acknowledged in it. Outside these
+/// periods there is one master, and every check must hold.
+/// </summary>
 /// <param name="FromUs">From when on acknowledged writes may not have reached the later master, in microseconds of the run's clock.</param>
 /// <param name="ToUs">When the new master was seen with all others following it.</param>
 /// <param name="Why">A description of the master and the fault, for reports.</param>

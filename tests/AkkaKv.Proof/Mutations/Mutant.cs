@@ -3,7 +3,10 @@ namespace AkkaKv.Proof.Mutations;
 /// <summary>A deliberate bug in a core, for mutation testing.</summary>
 /// <param name="Name">What is wrong, as a sentence.</param>
 /// <param name="Tests">The tests that should detect it; null if only random simulations do.</param>
-/// <param name="Worlds">The features that a random simulation needs to detect it, as for the simulator's <c>--with</c>. Empty: none. Null: simulations are not expected to detect it.</param>
+/// <param name="Worlds">
+/// The features that a random simulation needs to detect it, as for the simulator's <c>--with</c>. Empty: none. Null: simulations are not expected to detect
+/// it.
+/// </param>
 /// <param name="Changes">The changes of the sources.</param>
 internal sealed record Mutant(string Name, TestSelection? Tests, string? Worlds, IReadOnlyList<SourceChange> Changes);
 

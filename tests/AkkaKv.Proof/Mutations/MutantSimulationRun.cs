@@ -3,7 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace AkkaKv.Proof.Mutations;
 
-/// <summary>Runs each mutant in random simulated clusters, whatever test is listed for it. This measures how well the simulator finds bugs for which no test has been written.</summary>
+/// <summary>
+/// Runs each mutant in random simulated clusters, whatever test is listed for it. This measures how well the simulator finds bugs for which no test has been
+/// written.
+/// </summary>
 /// <param name="from">The first seed.</param>
 /// <param name="worlds">Worlds for each mutant before it counts as not found.</param>
 /// <param name="output">Gets the table, a row at a time.</param>
@@ -24,7 +27,8 @@ internal sealed partial class MutantSimulationRun(int from, int worlds, TextWrit
             var (failure, tried, failingAnyway) = await HuntAsync(sources, mutant);
             found += failure is null ? 0 : 1;
             await output.WriteLineAsync(
-                $"| {mutant.Name} | {failure?.Groups["seed"].Value ?? "**none**"} | {tried} | {failure?.Groups["checker"].Value} | {string.Join(' ', failingAnyway)} |");
+                $"| {mutant.Name} | {failure?.Groups["seed"].Value ?? "**none**"} | {tried} | {failure?.Groups["checker"].Value} | "
+                    + $"{string.Join(' ', failingAnyway)} |");
         }
         await output.WriteLineAsync($"\n{found} of {mutants.Count} found");
         return found == mutants.Count;
@@ -40,7 +44,8 @@ internal sealed partial class MutantSimulationRun(int from, int worlds, TextWrit
             string written;
             using (await sources.BuildMutantAsync(mutant, Simulator))
             {
-                written = (await SimulateAsync(sources, "--seeds", Text(worlds - tried), "--from", Text(next), "--with", mutant.Worlds ?? "", "--until-failure")).Output;
+                written = (await SimulateAsync(sources, "--seeds", Text(worlds - tried), "--from", Text(next), "--with", mutant.Worlds ?? "",
+                    "--until-failure")).Output;
             }
 
             tried += Summary().Match(written) is { Success: true } summary ? int.Parse(summary.Groups["count"].Value, CultureInfo.InvariantCulture) : 0;

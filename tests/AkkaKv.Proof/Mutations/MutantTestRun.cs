@@ -17,8 +17,11 @@ internal sealed partial class MutantTestRun(TextWriter output)
         foreach (var mutant in mutants)
         {
             using var built = await sources.BuildMutantAsync(mutant, mutant.Tests!.Project);
-            var (code, written) = await sources.RunAsync(RunTimeMax, "dotnet", "test", SourceCopy.AssemblyOf(mutant.Tests.Project), "--filter", mutant.Tests.Filter);
-            var finder = FailedTest().Match(written) is { Success: true } failed ? failed.Groups["name"].Value.Replace('_', ' ') : "a test that crashes or never ends";
+            var (code,
+                written) = await sources.RunAsync(RunTimeMax, "dotnet", "test", SourceCopy.AssemblyOf(mutant.Tests.Project), "--filter", mutant.Tests.Filter);
+            var finder = FailedTest().Match(written) is { Success: true } failed
+                ? failed.Groups["name"].Value.Replace('_', ' ')
+                : "a test that crashes or never ends";
             found += code == 0 ? 0 : 1;
             await output.WriteLineAsync($"| {mutant.Name} | {(code == 0 ? "**nobody**" : finder)} |");
         }

@@ -9,8 +9,15 @@ internal static class MutantsCommand
     public static Command Create()
     {
         var command = new Command("mutants", "Make mistakes in a copy of the cores, one at a time, and show which check finds each; 0: all were found.");
-        var only = new Option<string>("--only") { Description = "Only those whose name or test filter contains this. | separates alternatives.", DefaultValueFactory = _ => "" };
-        var worlds = new Option<int?>("--worlds") { Description = "Instead of running tests, give each that is marked 'worlds' to this many random simulated clusters." };
+        var only = new Option<string>("--only")
+        {
+            Description = "Only those whose name or test filter contains this. | separates alternatives.",
+            DefaultValueFactory = _ => "",
+        };
+        var worlds = new Option<int?>("--worlds")
+        {
+            Description = "Instead of running tests, give each that is marked 'worlds' to this many random simulated clusters.",
+        };
         var from = new Option<int>("--from") { Description = "With --worlds: the first seed.", DefaultValueFactory = _ => 1 };
         command.Add(only);
         command.Add(worlds);

@@ -23,7 +23,8 @@ internal sealed class SourceCopy : IDisposable
             file.CopyTo(Path.Combine(_directory.FullName, file.Name));
         }
 
-        foreach (var name in (string[])["src", "hocon", "docs", "tests/AkkaKv.Simulation", "tests/AkkaKv.Tests", "tests/AkkaKv.EndToEnd.Tests", "tests/AkkaKv.Benchmarks"])
+        foreach (var name in (string[])["src", "hocon", "docs", "tests/AkkaKv.Simulation", "tests/AkkaKv.Tests", "tests/AkkaKv.EndToEnd.Tests",
+            "tests/AkkaKv.Benchmarks"])
         {
             Copy(new DirectoryInfo(Path.Combine(root.FullName, name)), Path.Combine(_directory.FullName, name));
         }
@@ -81,7 +82,12 @@ internal sealed class SourceCopy : IDisposable
     /// <summary>Runs a program in it and returns its exit code and what it wrote; -1 when it was ended because it took too long.</summary>
     public async Task<(int ExitCode, string Output)> RunAsync(TimeSpan timeMax, string program, params string[] arguments)
     {
-        var info = new ProcessStartInfo(program, arguments) { WorkingDirectory = _directory.FullName, RedirectStandardOutput = true, RedirectStandardError = true };
+        var info = new ProcessStartInfo(program, arguments)
+        {
+            WorkingDirectory = _directory.FullName,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         using var process = Process.Start(info)!;
         var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         using var deadline = new CancellationTokenSource(timeMax);

@@ -13,18 +13,22 @@ internal static class SoakCommand
     public static Command Create()
     {
         var command = new Command(Name,
-            "Run a master, replicas, sentinels and a router under load with random faults, check the clients' histories, and end with a verdict: 0 passed, 1 failed.");
+            "Run a master, replicas, sentinels and a router under load with random faults, check the clients' histories, and end with a verdict: "
+                + "0 passed, 1 failed.");
         Option<double> minutes = With(command, "--minutes", "How long faults and load go on.", 10.0);
         Option<int> seed = With(command, "--seed", "Decides which faults come, to whom and when.", Environment.TickCount & 0xFFFFFF);
         Option<int> replicas = With(command, "--replicas", "Number of replicas.", 2);
         Option<int> sentinels = With(command, "--sentinels", "Number of sentinels.", 3);
-        Option<bool> direct = With(command, "--direct", "No proxies between the processes: the addresses of akkakv local, and no faults of links.", !OperatingSystem.IsLinux());
+        Option<bool> direct = With(
+            command, "--direct", "No proxies between the processes: the addresses of akkakv local, and no faults of links.", !OperatingSystem.IsLinux());
         Option<string> faults = With(command, "--faults", $"Faults to draw from, with commas: {string.Join(", ", FaultMenu.Names)}. Empty: all.", "");
         Option<int> pace = With(command, "--pace", "Mean milliseconds between two operations of one client.", 40);
         Option<int> gap = With(command, "--gap", "The longest time without an acknowledged write through the router that passes, in milliseconds.", 15_000);
-        Option<bool> asynchronous = With(command, "--asynchronous", "Without a quorum: writes that are lost when the master is replaced are counted and do not fail the run.", false);
+        Option<bool> asynchronous = With(
+            command, "--asynchronous", "Without a quorum: writes that are lost when the master is replaced are counted and do not fail the run.", false);
         Option<string> report = With(command, "--report", "A file for the report, Markdown or, if it ends in .html, HTML.", "");
-        Option<string> keep = With(command, "--keep", "A directory where configuration, state and logs stay. Empty: a temporary one, removed if the run passes.", "");
+        Option<string> keep = With(
+            command, "--keep", "A directory where configuration, state and logs stay. Empty: a temporary one, removed if the run passes.", "");
         command.SetAction(async (parsed, cancel) =>
         {
             string[] chosen = parsed.GetValue(faults)!.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);

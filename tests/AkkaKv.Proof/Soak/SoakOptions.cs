@@ -5,7 +5,9 @@ namespace AkkaKv.Proof.Soak;
 /// <param name="Seed">Decides which faults come, to whom, and when, and what the clients do.</param>
 /// <param name="Replicas">Number of replicas.</param>
 /// <param name="Sentinels">Number of sentinels.</param>
-/// <param name="Links">Put a fault-injecting proxy before every process. Without it the addresses are those of <c>akkakv local</c>, and no link can be hurt.</param>
+/// <param name="Links">
+/// Put a fault-injecting proxy before every process. Without it the addresses are those of <c>akkakv local</c>, and no link can be hurt.
+/// </param>
 /// <param name="Faults">Names of the faults to draw from; empty for all.</param>
 /// <param name="PaceMs">Mean time between two operations of one client, in milliseconds.</param>
 /// <param name="GapMaxMs">The longest time without any acknowledged write through the router that still passes, in milliseconds.</param>

@@ -79,11 +79,13 @@ internal static class SoakRun
             violations.Add(new Violation("writes go on", "router", "no write was acknowledged at all"));
         }
 
-        violations.AddRange(SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise)).Select(promise => new Violation("every promise is tried", "", $"never: {promise}")));
+        violations.AddRange(SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise))
+            .Select(promise => new Violation("every promise is tried", "", $"never: {promise}")));
         IReadOnlyList<ProcessGrowth> growth = ResourceGrowthCheck.Of(resources.Samples);
         violations.AddRange(ResourceGrowthCheck.Violations(growth));
         return new SoakResult(
-            TimeSpan.FromMicroseconds(endUs), history.Operations(), history.Errors, history.Kept, faults.Count, events.Switches, watch.Disturbances(), gaps, growth, examination, violations,
+            TimeSpan.FromMicroseconds(endUs), history.Operations(), history.Errors, history.Kept, faults.Count, events.Switches, watch.Disturbances(), gaps,
+            growth, examination, violations,
             timeline.Entries());
     }
 
@@ -102,7 +104,8 @@ internal static class SoakRun
         }
     }
 
-    private static async Task<HistoryCheckResult?> ExamineAsync(ProofTopology topology, TopologyWatch watch, History history, bool isAsynchronous, List<Violation> violations)
+    private static async Task<HistoryCheckResult?> ExamineAsync(
+        ProofTopology topology, TopologyWatch watch, History history, bool isAsynchronous, List<Violation> violations)
     {
         // After two stable samples since the last write, every node has all data.
         for (int i = 0; i < 2; i++)

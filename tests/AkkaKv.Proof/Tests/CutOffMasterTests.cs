@@ -43,16 +43,19 @@ public sealed class CutOffMasterTests
             topology.Links.InjectFault(old.Name, LinkRules.Anybody, new LinkState(IsHeld: true, 0));
             long cutAt = Stopwatch.GetTimestamp();
             await UntilAsync("writes at a successor", () => Task.FromResult(across.Acknowledged.Count(write => write.SentAt > cutAt) > 50));
-            await UntilAsync("a refusal by the old master", () => Task.FromResult(beside.LastError.StartsWith("READONLY This master has no lease", StringComparison.Ordinal)));
+            await UntilAsync("a refusal by the old master",
+                () => Task.FromResult(beside.LastError.StartsWith("READONLY This master has no lease", StringComparison.Ordinal)));
             Write last = beside.Acknowledged[^1];
             Write first = across.Acknowledged.First(write => write.SentAt > cutAt);
             Assert.True(
                 last.SentAt < first.AnsweredAt,
-                $"the old master took a write {Stopwatch.GetElapsedTime(first.AnsweredAt, last.SentAt).TotalMilliseconds:F1} ms after its successor had taken one");
+                $"the old master took a write {Stopwatch.GetElapsedTime(first.AnsweredAt, last.SentAt).TotalMilliseconds:F1} ms after its successor had "
+                    + $"taken one");
 
             topology.Links.HealAll();
             await UntilAsync("the old master as a replica", async () =>
-                await AskAsync(old, "INFO", "replication") is var info && info.Contains("role:slave", StringComparison.Ordinal) && info.Contains("master_link_status:up", StringComparison.Ordinal));
+                await AskAsync(old, "INFO", "replication") is var info && info.Contains("role:slave", StringComparison.Ordinal)
+                    && info.Contains("master_link_status:up", StringComparison.Ordinal));
             await end.CancelAsync();
             await writing;
 

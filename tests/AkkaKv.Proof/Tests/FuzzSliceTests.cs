@@ -42,5 +42,6 @@ public sealed class FuzzSliceTests
     public void Every_target_has_a_slice_here() => Assert.Equal(
         FuzzTargets.Names.Order(),
         typeof(FuzzSliceTests).GetMethod(nameof(A_fixed_number_of_inputs_finds_nothing))!
-            .GetCustomAttributes(typeof(InlineDataAttribute), false).Cast<InlineDataAttribute>().SelectMany(data => data.GetData(null!)).Select(data => (string)data[0]).Order());
+            .GetCustomAttributes(typeof(InlineDataAttribute), false).Cast<InlineDataAttribute>().SelectMany(data => data.GetData(null!))
+            .Select(data => (string)data[0]).Order());
 }

@@ -25,7 +25,8 @@ public sealed class MutantListTests
     [Fact]
     public void A_mutant_can_have_several_changes()
     {
-        var mutant = Assert.Single(MutantList.Parse(["# wrong twice", "tests Name~One", "worlds shards,drain", "@ a.cs", "< one", "< two", "> 1", "< three", "> 3", "@ b.cs", "< four", "> 4"]));
+        var mutant = Assert.Single(MutantList.Parse(
+            ["# wrong twice", "tests Name~One", "worlds shards,drain", "@ a.cs", "< one", "< two", "> 1", "< three", "> 3", "@ b.cs", "< four", "> 4"]));
         Assert.Equal(("wrong twice", new TestSelection("AkkaKv.Tests", "Name~One"), "shards,drain"), (mutant.Name, mutant.Tests, mutant.Worlds));
         Assert.Equal([new("a.cs", "one\ntwo", "1"), new("a.cs", "three", "3"), new("b.cs", "four", "4")], mutant.Changes);
     }

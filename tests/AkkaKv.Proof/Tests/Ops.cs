@@ -9,7 +9,8 @@ internal static class Ops
 
     public static Operation Add(string value, long from, long to, Outcome outcome = Outcome.Acknowledged) => New(OperationKind.Add, value, from, to, outcome);
 
-    public static Operation Write(string value, long from, long to, Outcome outcome = Outcome.Acknowledged) => New(OperationKind.Write, value, from, to, outcome);
+    public static Operation Write(string value, long from, long to, Outcome outcome = Outcome.Acknowledged) =>
+        New(OperationKind.Write, value, from, to, outcome);
 
     public static Operation Delete(long from, long to, Outcome outcome = Outcome.Acknowledged) => New(OperationKind.Delete, null, from, to, outcome);
 
@@ -19,7 +20,8 @@ internal static class Ops
     public static Operation Increment(string? value, long from, long to, Outcome outcome = Outcome.Acknowledged) =>
         New(OperationKind.Increment, value, from, to, outcome);
 
-    public static Operation Take(string? value, long from, long to, Outcome outcome = Outcome.Acknowledged) => New(OperationKind.Take, value, from, to, outcome);
+    public static Operation Take(string? value, long from, long to, Outcome outcome = Outcome.Acknowledged) =>
+        New(OperationKind.Take, value, from, to, outcome);
 
     public static FailoverWindow Replaced(long from, long to) => new(from, to, "a test");
 

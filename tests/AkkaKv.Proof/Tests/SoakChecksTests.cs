@@ -41,7 +41,8 @@ public sealed class SoakChecksTests
     [Fact]
     public void A_machine_stall_does_not_count_towards_a_gap()
     {
-        var gaps = WriteGaps.Longest([1_000_000, 9_000_000, 12_000_000], endUs: 12_000_000, [new MachineStall(500_000, 3_000_000), new MachineStall(4_000_000, 8_000_000)], count: 2);
+        var gaps = WriteGaps.Longest(
+            [1_000_000, 9_000_000, 12_000_000], endUs: 12_000_000, [new MachineStall(500_000, 3_000_000), new MachineStall(4_000_000, 8_000_000)], count: 2);
 
         Assert.Equal([3_000, 2_000], gaps.Select(gap => gap.Ms));
     }
@@ -63,7 +64,8 @@ public sealed class SoakChecksTests
         FinalState.Differences(new Dictionary<string, FinalState> { ["master"] = State, ["replica"] = replica }, "master");
 
     private static IEnumerable<AkkaKv.Proof.Checkers.Violation> Violations(Func<int, (long ResidentKb, int Handles)> of) =>
-        ResourceGrowthCheck.Violations(ResourceGrowthCheck.Of(Enumerable.Range(0, 100).Select(second => new ResourceSample(second * 1_000_000L, "node", 1, of(second).ResidentKb, of(second).Handles))));
+        ResourceGrowthCheck.Violations(ResourceGrowthCheck.Of(
+            Enumerable.Range(0, 100).Select(second => new ResourceSample(second * 1_000_000L, "node", 1, of(second).ResidentKb, of(second).Handles))));
 
     private static TopologySample Sample(long atUs, params (bool IsMaster, string Id, long Offset)[] nodes) =>
         new(atUs, [.. nodes.Select((node, index) => new NodeInfoSample($"node-{index}", node.IsMaster, true, 1, node.Id, $"run-{index}", node.Offset))]);

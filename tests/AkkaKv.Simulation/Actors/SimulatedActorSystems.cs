@@ -37,8 +37,10 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
     public ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinState memory)
     {
         var running = Create(settings);
-        var self = new ClusterMember(AddressOf(settings.Cluster.Reachable), uid(), [.. ActorSystemConfiguration.Roles(settings).Order(StringComparer.Ordinal)], ClusterMemberStatus.Up);
-        var member = new SimulatedMember(cluster, running.System, threads.Life, self, [.. settings.Cluster.Seeds.Select(AddressOf)], () => Terminate(running.System, () => { }));
+        var self = new ClusterMember(
+            AddressOf(settings.Cluster.Reachable), uid(), [.. ActorSystemConfiguration.Roles(settings).Order(StringComparer.Ordinal)], ClusterMemberStatus.Up);
+        var member = new SimulatedMember(
+            cluster, running.System, threads.Life, self, [.. settings.Cluster.Seeds.Select(AddressOf)], () => Terminate(running.System, () => { }));
         running.Member = member;
         running.System.UseMembership(member);
         cluster.Add(member);

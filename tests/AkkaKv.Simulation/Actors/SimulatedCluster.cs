@@ -3,7 +3,10 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Actors;
 
-/// <summary>Replaces Akka.Cluster, which reads the system's clocks and cannot be simulated. Members discover each other with a delay, remove peers that have been unreachable for some seconds, and terminate when they find that they were removed themselves. The product must be safe whatever the membership says.</summary>
+/// <summary>
+/// Replaces Akka.Cluster, which reads the system's clocks and cannot be simulated. Members discover each other with a delay, remove peers that have been
+/// unreachable for some seconds, and terminate when they find that they were removed themselves. The product must be safe whatever the membership says.
+/// </summary>
 internal sealed class SimulatedCluster
 {
     private const long RoundMs = 200;
@@ -86,7 +89,8 @@ internal sealed class SimulatedCluster
 
         if (!member.HasJoined)
         {
-            member.HasJoined = !(NeedsConvergence && _fabric.HasRulesFor(member.Port)) && side.Exists(other => member.Seeds.Contains(other.SelfAddress) && (other.HasJoined || other == member));
+            member.HasJoined = !(NeedsConvergence && _fabric.HasRulesFor(member.Port))
+                && side.Exists(other => member.Seeds.Contains(other.SelfAddress) && (other.HasJoined || other == member));
             return;
         }
 

@@ -12,7 +12,8 @@ public sealed class SimulatedDispatcherConfigurator : MessageDispatcherConfigura
 
     public SimulatedDispatcherConfigurator(Config config, IDispatcherPrerequisites prerequisites)
         : base(config, prerequisites) =>
-        _dispatcher = new SimulatedDispatcher(this, ((SimulatedScheduler)prerequisites.Scheduler).Threads, config.GetBoolean("inline"), isKeyspace: !config.GetBoolean("never-waits"));
+        _dispatcher = new SimulatedDispatcher(
+            this, ((SimulatedScheduler)prerequisites.Scheduler).Threads, config.GetBoolean("inline"), isKeyspace: !config.GetBoolean("never-waits"));
 
     public override MessageDispatcher Dispatcher() => _dispatcher;
 

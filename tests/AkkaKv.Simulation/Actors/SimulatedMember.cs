@@ -20,7 +20,8 @@ internal sealed class SimulatedMember : IMembership
     /// <param name="self">Its address and roles.</param>
     /// <param name="seeds">The seed nodes through which it joins.</param>
     /// <param name="end">Terminates the actor system.</param>
-    public SimulatedMember(SimulatedCluster cluster, ExtendedActorSystem system, ProcessLifetime life, ClusterMember self, IReadOnlyList<Address> seeds, Action end)
+    public SimulatedMember(
+        SimulatedCluster cluster, ExtendedActorSystem system, ProcessLifetime life, ClusterMember self, IReadOnlyList<Address> seeds, Action end)
     {
         (System, Life, Self, Seeds, _end) = (system, life, self, seeds, end);
         _remoting = new SimulatedRemoting(cluster, this);
@@ -86,7 +87,8 @@ internal sealed class SimulatedMember : IMembership
         Publish(other.Self);
     }
 
-    public List<SimulatedMember> SilentSince(long ms) => [.. _known.Where(known => (known.HeardAtMs < ms || known.Member._hasLeft) && known.Member != this).Select(known => known.Member)];
+    public List<SimulatedMember> SilentSince(long ms) =>
+        [.. _known.Where(known => (known.HeardAtMs < ms || known.Member._hasLeft) && known.Member != this).Select(known => known.Member)];
 
     public void Remove(SimulatedMember other)
     {

@@ -4,7 +4,10 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Actors;
 
-/// <summary>Replaces Akka.Remote in one actor system. Messages pass through the product's serializers and reach each other system in order, at most once. They wait some seconds for a broken link, and are lost if it stays broken.</summary>
+/// <summary>
+/// Replaces Akka.Remote in one actor system. Messages pass through the product's serializers and reach each other system in order, at most once. They wait some
+/// seconds for a broken link, and are lost if it stays broken.
+/// </summary>
 internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMember self)
 {
     /// <summary>The transport's <c>connection-timeout</c>.</summary>
@@ -20,17 +23,22 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
         _associations.Values.Where(association => association.Target.IsAlive).Select(association => (association.Target.Host, association.BacklogBytes));
 
     /// <summary>An actor of this system, by its path below <c>/user</c>.</summary>
-    public ICanTell Local(string path) => _locals.TryGetValue(path, out var selection) ? selection : _locals[path] = self.System.ActorSelection("/user/" + path);
+    public ICanTell Local(string path) =>
+        _locals.TryGetValue(path, out var selection) ? selection : _locals[path] = self.System.ActorSelection("/user/" + path);
 
     /// <summary>An actor of another system.</summary>
     /// <param name="address">The system's address.</param>
     /// <param name="path">The actor's path below <c>/user</c>.</param>
-    /// <param name="only">The only actor system that may receive the messages, as in a sender's reference; null: whichever has the address when a message is sent.</param>
+    /// <param name="only">
+    /// The only actor system that may receive the messages, as in a sender's reference; null: whichever has the address when a message is sent.
+    /// </param>
     public IActorRef Remote(Address address, string path, SimulatedMember? only = null) =>
         _remotes.TryGetValue((address, path, only), out var known) ? known
-        : _remotes[(address, path, only)] = new RemoteRef(self.System.Provider, new RootActorPath(address) / "user" / path.Split('/'), (message, sender) => Send(address.Host!, path, only, message, sender));
+        : _remotes[(address, path, only)] = new RemoteRef(
+            self.System.Provider, new RootActorPath(address) / "user" / path.Split('/'), (message, sender) => Send(address.Host!, path, only, message, sender));
 
-    private static string? PathOf(IActorRef? actor) => actor?.Path is not { Depth: > 1 } path ? null : path.Depth == 2 ? path.Name : string.Join('/', path.Elements.Skip(1));
+    private static string? PathOf(IActorRef? actor) =>
+        actor?.Path is not { Depth: > 1 } path ? null : path.Depth == 2 ? path.Name : string.Join('/', path.Elements.Skip(1));
 
     private void Send(string host, string path, SimulatedMember? only, object message, IActorRef? sender)
     {
@@ -52,7 +60,8 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
         }
 
         var senderPath = PathOf(sender);
-        association.Send(length, () => target.Remoting.Local(path).Tell(unpack(target), senderPath is null ? null : target.Remoting.Remote(self.SelfAddress, senderPath, self)));
+        association.Send(length,
+            () => target.Remoting.Local(path).Tell(unpack(target), senderPath is null ? null : target.Remoting.Remote(self.SelfAddress, senderPath, self)));
     }
 
     /// <summary>The inbox preserves message order, because a paused process resumes its events in random order.</summary>
@@ -69,7 +78,8 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
             case Identify:
                 return (0, _ => message);
             case ActorIdentity identity:
-                return (0, target => new ActorIdentity(identity.MessageId, PathOf(identity.Subject) is { } path ? target.Remoting.Remote(self.SelfAddress, path, self) : null));
+                return (0, target => new ActorIdentity(
+                    identity.MessageId, PathOf(identity.Subject) is { } path ? target.Remoting.Remote(self.SelfAddress, path, self) : null));
             default:
                 var serializer = self.System.Serialization.FindSerializerFor(message);
                 var (bytes, manifest) = (serializer.ToBinary(message), Serialization.ManifestFor(serializer, message));

@@ -9,7 +9,14 @@ namespace AkkaKv.Simulation.Backups;
 /// <summary>A scripted test with tools. A job runs inside the world, so it may assert, but must not call a method that lets time pass.</summary>
 public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output)
 {
-    private protected static readonly ClusterOptions SingleServer = new() { NodesPerShard = 1, Sentinels = 1, Routers = 0, HasQuorum = false, AppendFsync = null };
+    private protected static readonly ClusterOptions SingleServer = new()
+    {
+        NodesPerShard = 1,
+        Sentinels = 1,
+        Routers = 0,
+        HasQuorum = false,
+        AppendFsync = null,
+    };
 
     private protected ToolHost Tool => field ??= new ToolHost(World, World.Random.Fork());
 
@@ -42,7 +49,8 @@ public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output
         Assert.True(process.Thrown is null or OperationCanceledException, process.Thrown?.ToString());
     }
 
-    private protected void AwaitToolLog(string text) => Await($"'{text}' in a tool's log", () => Tool.Log.Exists(line => line.Contains(text, StringComparison.Ordinal)));
+    private protected void AwaitToolLog(string text) =>
+        Await($"'{text}' in a tool's log", () => Tool.Log.Exists(line => line.Contains(text, StringComparison.Ordinal)));
 
     /// <summary>Waits until the cluster is healthy, and maps each "database:key" to its digest and expiry time.</summary>
     private protected SortedDictionary<string, string> DataOf(ClusterWorld cluster)

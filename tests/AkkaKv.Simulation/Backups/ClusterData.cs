@@ -51,7 +51,8 @@ internal static class ClusterData
         foreach (var database in info.Text.Split("\r\n").Where(line => line.StartsWith("db", StringComparison.Ordinal)).Select(line => line.Split(':')[0][2..]))
         {
             if (TrySend(master, ["SELECT", database], ["KEYS", "*"]) is not [_, { Items: var keys }]
-                || TrySend(master, [["SELECT", database], .. keys.SelectMany(key => new string[][] { ["DEBUG", "DIGEST-VALUE", key.Text], ["PEXPIRETIME", key.Text] })]) is not { } replies)
+                || TrySend(master, [["SELECT", database],
+                    .. keys.SelectMany(key => new string[][] { ["DEBUG", "DIGEST-VALUE", key.Text], ["PEXPIRETIME", key.Text] })]) is not { } replies)
             {
                 return false;
             }

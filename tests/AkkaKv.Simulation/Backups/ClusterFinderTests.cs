@@ -27,7 +27,8 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
             Assert.All(layout.Masters, master => Assert.Equal(AccessTo(MasterOf(master.Shard)).Address, master.Address));
             Assert.Equal(SlotSet.All.Count, layout.Masters.Sum(master => master.Slots.Count));
             var wrong = new ServerAccess { Address = AccessTo(host).Address, Password = "wrong" };
-            Assert.Equal(BackupFailureKind.Denied, Assert.Throws<BackupException>(() => Run((loop, stop) => new ClusterFinder(loop, wrong).FindAsync(stop))).Failure);
+            Assert.Equal(
+                BackupFailureKind.Denied, Assert.Throws<BackupException>(() => Run((loop, stop) => new ClusterFinder(loop, wrong).FindAsync(stop))).Failure);
         }
     }
 
@@ -80,7 +81,8 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
         Node(1).Disk.Mount().DeleteDirectory(Node(1).Directory, recursive: true);
         Restart(Node(1));
 
-        var search = Tool.Start((loop, stop) => ClusterLayoutMonitor.FindFirstAsync(loop, new ClusterFinder(loop, AccessTo(Node(1))), AccessTo(Node(1)), long.MaxValue, stop));
+        var search = Tool.Start(
+            (loop, stop) => ClusterLayoutMonitor.FindFirstAsync(loop, new ClusterFinder(loop, AccessTo(Node(1))), AccessTo(Node(1)), long.MaxValue, stop));
         World.Run(500);
         Restart([.. World.SentinelHosts]);
 
@@ -96,7 +98,8 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
         ForeignDirectoryFault.ChangeId(Node(1), id, new string('f', id.Length));
         Restart(Node(1));
 
-        var search = Tool.Start((loop, stop) => ClusterLayoutMonitor.FindFirstAsync(loop, new ClusterFinder(loop, AccessTo(Router)), AccessTo(Router), long.MaxValue, stop));
+        var search = Tool.Start(
+            (loop, stop) => ClusterLayoutMonitor.FindFirstAsync(loop, new ClusterFinder(loop, AccessTo(Router)), AccessTo(Router), long.MaxValue, stop));
         World.Run(1_000);
         Restart(Node(2), Node(3));
 

@@ -51,7 +51,8 @@ public sealed class CutoverTests(ITestOutputHelper output) : CopyTest(output)
         AwaitNames("second");
 
         void AwaitNames(params string[] names) =>
-            Assert.All(Target.DataHosts, node => Await($"the indexes of {node}", () => Call(node, "FT._LIST").Items.Select(name => name.Text).SequenceEqual(names)));
+            Assert.All(
+                Target.DataHosts, node => Await($"the indexes of {node}", () => Call(node, "FT._LIST").Items.Select(name => name.Text).SequenceEqual(names)));
     }
 
     [Fact]

@@ -43,7 +43,8 @@ public sealed class NodeSafeguardTests(ITestOutputHelper output) : BackupTest(ou
         AwaitReply("OK", Router, "CONFIG", "SET", "import-mode", "yes");
         var tool = ConnectAsSource(source);
         Assert.Equal("OK", Ask(tool, "SET", "{b}text", "v", "PXAT", "1000"));
-        Assert.Equal("1", Ask(tool, "EVAL", "redis.call('RESTORE', KEYS[2], 1000, redis.call('DUMP', KEYS[1]), 'ABSTTL') return 1", "2", "{b}text", "{b}restored"));
+        Assert.Equal(
+            "1", Ask(tool, "EVAL", "redis.call('RESTORE', KEYS[2], 1000, redis.call('DUMP', KEYS[1]), 'ABSTTL') return 1", "2", "{b}text", "{b}restored"));
         foreach (var fields in (int[])[1, 2000])
         {
             Ask(tool, ["HSET", $"{{b}}hash{fields}", .. Enumerable.Range(0, 2 * fields).Select(index => $"{index}")]);
@@ -67,7 +68,8 @@ public sealed class NodeSafeguardTests(ITestOutputHelper output) : BackupTest(ou
         World.Run(1_000);
 
         tool = ConnectAsSource(MasterOf("shard2"));
-        Assert.Equal(["v", "v", "1", "1"], "GET {b}text|GET {b}restored|HGET {b}hash1 0|HGET {b}hash2000 0".Split('|').Select(command => Ask(tool, command.Split(' '))));
+        Assert.Equal(
+            ["v", "v", "1", "1"], "GET {b}text|GET {b}restored|HGET {b}hash1 0|HGET {b}hash2000 0".Split('|').Select(command => Ask(tool, command.Split(' '))));
     }
 
     private ClientLink ConnectAsSource(Host master)

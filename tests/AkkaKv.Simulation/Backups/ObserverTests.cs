@@ -62,7 +62,8 @@ public sealed class ObserverTests(ITestOutputHelper output) : BackupTest(output)
         AwaitLog(Master, $"removes 1 keys; sent by {who} in a script");
         Await("the stream", () => _stream.Contains("last", StringComparison.Ordinal));
         var words = string.Join(' ', _stream.Split("\r\n").Where(line => line is not ['*' or '$', ..]));
-        Assert.Matches($@"capa flush \d+ {who} (SELECT 0 )?FLUSHALL .*capa flush \d+ {who} MULTI SET a 1 FLUSHDB SET b 1 EXEC .*{who} in a script FLUSHALL", words);
+        Assert.Matches(
+            $@"capa flush \d+ {who} (SELECT 0 )?FLUSHALL .*capa flush \d+ {who} MULTI SET a 1 FLUSHDB SET b 1 EXEC .*{who} in a script FLUSHALL", words);
         Assert.All(Replicas, replica => Assert.Equal("0", Info(replica, "stats", "unexpected_error_replies")));
         Assert.DoesNotContain(Master.Disk.Files, file => ReadFile(Master, file.Path).Contains("name=deploy", StringComparison.Ordinal));
         Assert.Equal("1:last", Assert.Single(DataOf(World)).Key);

@@ -35,5 +35,6 @@ public sealed class PendingStreamTests
         Assert.False(_stream.IsBehind);
     }
 
-    private static Checkpoint CheckpointAt(string history, long offset) => new(default, history, offset, SlotSet.All, new CheckpointRound(1, 1, seeksPoint: true));
+    private static Checkpoint CheckpointAt(string history, long offset) =>
+        new(default, history, offset, SlotSet.All, new CheckpointRound(1, 1, seeksPoint: true));
 }

@@ -23,7 +23,8 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         Do(World, "SET user:flushed 1");
         var progress = new JobProgress();
         var follower = Tool.Start((loop, stop) =>
-            BackupJob.FollowAsync(loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new ArchiveOptions { IsContinuous = true }, progress, stop));
+            BackupJob.FollowAsync(
+                loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new ArchiveOptions { IsContinuous = true }, progress, stop));
         Await("the first point", () => progress.CompleteUntilMs is not null);
         Do(World, "FLUSHDB", "SADD a 1", "SADD b 2", "SUNIONSTORE tmp a b", "RENAME tmp user:1", "MSET user:2 old other old");
         var expected = DataOf(World);
@@ -79,7 +80,8 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         Assert.Equal(2, Call(Node(1), "FT.SEARCH", "current", "@color:{red}", "NOCONTENT")[0].Integer);
 
         void AssertNames(params string[] names) =>
-            Assert.All(target.DataHosts, node => Await($"the indexes of {node}", () => Call(node, "FT._LIST").Items.Select(name => name.Text).SequenceEqual(names)));
+            Assert.All(
+                target.DataHosts, node => Await($"the indexes of {node}", () => Call(node, "FT._LIST").Items.Select(name => name.Text).SequenceEqual(names)));
     }
 
     [Fact]
@@ -100,7 +102,8 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         Start(SingleServer);
         Call(Node(1), ["MSET", .. Enumerable.Range(0, 40_000).Select(number => $"{number}")]);
         var (followed, restored) = (new JobProgress(), new JobProgress());
-        Tool.Start((loop, stop) => BackupJob.FollowAsync(loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new ArchiveOptions(), followed, stop));
+        Tool.Start((loop, stop) => BackupJob.FollowAsync(
+            loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new ArchiveOptions(), followed, stop));
         AwaitPoint();
         var interrupted = StartRestore(World, new() { Replaces = true }, restored);
         while (restored.Phase != "restoring" && !interrupted.HasEnded)
@@ -203,7 +206,8 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         Start(SingleServer);
         Do(World, "SET a old");
         var sound = Save("/sound.rdb");
-        string[] unusable = [Save("/cut.rdb", bytes => bytes[..^3]), Save("/changed.rdb", bytes => [.. bytes[..^10], (byte)'x', .. bytes[^9..]]), "/missing.rdb"];
+        string[] unusable = [Save("/cut.rdb", bytes => bytes[..^3]), Save("/changed.rdb", bytes => [.. bytes[..^10], (byte)'x', .. bytes[^9..]]),
+            "/missing.rdb"];
         Do(World, "SET a new");
         var expected = DataOf(World);
 
@@ -219,7 +223,8 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
 
     private void Do(ClusterWorld cluster, params string[] lines) => Assert.All(lines, line => Assert.False(Call(EntryOf(cluster), line.Split(' ')).IsError));
 
-    private void Create() => Run((loop, stop) => BackupJob.CreateAsync(loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new JobProgress(), stop));
+    private void Create() =>
+        Run((loop, stop) => BackupJob.CreateAsync(loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new JobProgress(), stop));
 
     private ToolProcess<RestoreReport> StartRestore(ClusterWorld target, RestoreOptions options, JobProgress progress) =>
         Tool.Start((loop, stop) => RestoreJob.FromArchiveAsync(loop, new DirectoryStore(loop, Archive), AccessTo(target), options, progress, stop));

@@ -29,7 +29,11 @@ public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTest
     public void A_tool_reads_its_password_file_at_each_login_and_falls_back_to_the_previous_password()
     {
         Start(SingleServer with { HasPassword = true });
-        var access = new ServerAccess { Address = AccessTo(World).Address, ReadPasswords = new PasswordFile(Sentinel.Disk.Mount(), "/data/password", "outdated").Read };
+        var access = new ServerAccess
+        {
+            Address = AccessTo(World).Address,
+            ReadPasswords = new PasswordFile(Sentinel.Disk.Mount(), "/data/password", "outdated").Read,
+        };
         WriteFile(Sentinel, "/data/password.previous", World.ClientPassword!);
         WriteFile(Sentinel, "/data/password", "new");
         Run((loop, stop) => CallAsync(loop, access, ["CONFIG", "SET", "requirepass", "new"], stop));

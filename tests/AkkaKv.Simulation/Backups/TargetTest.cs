@@ -19,7 +19,8 @@ public abstract class TargetTest(ITestOutputHelper output) : BackupTest(output)
     private protected static OwnedArguments Words(string line) => new([.. line.Split(' ').Select(Encoding.UTF8.GetBytes)]);
 
     private protected ClusterTarget Open(string job = "restore", long? patienceMs = null) =>
-        Do(() => ClusterTarget.OpenAsync(Process.Loop, AccessTo(World), new TargetOptions { Job = job, Description = "from a test", PatienceMs = patienceMs }, Never));
+        Do(() => ClusterTarget.OpenAsync(
+            Process.Loop, AccessTo(World), new TargetOptions { Job = job, Description = "from a test", PatienceMs = patienceMs }, Never));
 
     private protected ClusterTarget Begin(string job = "restore")
     {

@@ -9,7 +9,9 @@ using AkkaKv.Simulation.Machines;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>The machine on which an operator runs backups, restores and copies. Its processes share its disk and clocks, and each has an address of its own.</summary>
+/// <summary>
+/// The machine on which an operator runs backups, restores and copies. Its processes share its disk and clocks, and each has an address of its own.
+/// </summary>
 internal sealed class ToolHost
 {
     private const int ProcessesMax = 4;
@@ -62,7 +64,8 @@ internal sealed class ToolHost
     {
         var fabric = hosts[0].World.Fabric;
         var rules = hosts.SelectMany(host => Enumerable.Range(0, ProcessesMax).Select(AddressOf)
-            .SelectMany(tool => new FirewallRule[] { new(tool, host.Address, null, PacketFate.Dropped), new(host.Address, tool, null, PacketFate.Dropped) })).ToList();
+            .SelectMany(tool => new FirewallRule[] { new(tool, host.Address, null, PacketFate.Dropped), new(host.Address, tool, null, PacketFate.Dropped) }))
+            .ToList();
         fabric.Add(rules);
         return () => fabric.Remove(rules);
     }

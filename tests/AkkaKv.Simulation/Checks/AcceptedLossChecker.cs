@@ -5,14 +5,18 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks that after an accepted loss the node with the most data leads, so that its keys survive. The clients' checkers allow any loss at that time.</summary>
+/// <summary>
+/// Checks that after an accepted loss the node with the most data leads, so that its keys survive. The clients' checkers allow any loss at that time.
+/// </summary>
 internal sealed class AcceptedLossChecker(ClusterWorld world)
 {
     private const long AnswerMaxMs = 6_000;
 
     private readonly List<(Host Node, List<string> Keys)> _expected = [];
 
-    /// <summary>Records the cold keys of the most up-to-date node of each waiting shard. Call it before the loss is accepted. Eviction would remove them, too.</summary>
+    /// <summary>
+    /// Records the cold keys of the most up-to-date node of each waiting shard. Call it before the loss is accepted. Eviction would remove them, too.
+    /// </summary>
     public void Prepare()
     {
         if (world.Options.MaxMemoryBytes > 0)
@@ -69,11 +73,13 @@ internal sealed class AcceptedLossChecker(ClusterWorld world)
         }
 
         var (best, info) = infos.MaxBy(one => (one.Info!.Quorum?.Epoch, OffsetOf(one.Info), !one.Info.IsMaster));
-        return info!.Quorum is { Epoch: > 0 } quorum && quorum.Members.Contains(quorum.Name) && infos.Count(one => one.Info!.Quorum is { IsWhole: true }) < quorum.Majority ? best : null;
+        return info!.Quorum is { Epoch: > 0 } quorum && quorum.Members.Contains(quorum.Name)
+            && infos.Count(one => one.Info!.Quorum is { IsWhole: true }) < quorum.Majority ? best : null;
     }
 
     /// <summary>The node's cold keys; empty if it does not answer.</summary>
-    private List<string> ColdKeysOf(Host node) => [.. (Ask(node, Topology.DataPort, ["KEYS", "*"])?.Items ?? []).Select(key => key.Text).Where(world.Workload.IsCold)];
+    private List<string> ColdKeysOf(Host node) =>
+        [.. (Ask(node, Topology.DataPort, ["KEYS", "*"])?.Items ?? []).Select(key => key.Text).Where(world.Workload.IsCold)];
 
     private static long OffsetOf(NodeInfo info) => long.TryParse(info["master_repl_offset"], out var offset) ? offset : 0;
 

@@ -40,7 +40,8 @@ internal sealed class ConvergenceChecker(ClusterWorld world)
             difference = digests.Keys
                 .Select(node => (Node: node, Master: MasterOf(node)))
                 .Where(pair => pair.Master is not null && digests[pair.Node]?.Text != digests.GetValueOrDefault(pair.Master)?.Text)
-                .Select(pair => $"{pair.Node.Name} has digest {digests[pair.Node]}, and its master {pair.Master!.Name} has {digests.GetValueOrDefault(pair.Master)}")
+                .Select(pair =>
+                    $"{pair.Node.Name} has digest {digests[pair.Node]}, and its master {pair.Master!.Name} has {digests.GetValueOrDefault(pair.Master)}")
                 .FirstOrDefault();
             if (difference is null)
             {
@@ -62,7 +63,8 @@ internal sealed class ConvergenceChecker(ClusterWorld world)
         return replies;
     }
 
-    private Host? MasterOf(Host node) => world.Monitoring.InfoOf(node) is { IsMaster: false } info ? world.Hosts.FirstOrDefault(host => host.Address == info.MasterHost) : null;
+    private Host? MasterOf(Host node) =>
+        world.Monitoring.InfoOf(node) is { IsMaster: false } info ? world.Hosts.FirstOrDefault(host => host.Address == info.MasterHost) : null;
 
     private string? WhatIsMissing()
     {

@@ -39,6 +39,8 @@ internal static class FailoverTimeCheck
         master.Release();
     }
 
-    /// <summary>The sentinels free the nodes of a shard that has had no slots for a while, which can happen before the monitoring has seen the successor.</summary>
+    /// <summary>
+    /// The sentinels free the nodes of a shard that has had no slots for a while, which can happen before the monitoring has seen the successor.
+    /// </summary>
     private static bool IsDissolved(ClusterWorld world, List<Host> nodes) => nodes.TrueForAll(world.Monitoring.IsSpare);
 }

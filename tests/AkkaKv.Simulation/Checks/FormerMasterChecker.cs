@@ -4,7 +4,10 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks that when a node begins to lead a quorum, no earlier master of its shard still considers its lease valid. Such a master could answer stale reads, but only for a moment, which a client seldom hits.</summary>
+/// <summary>
+/// Checks that when a node begins to lead a quorum, no earlier master of its shard still considers its lease valid. Such a master could answer stale reads, but
+/// only for a moment, which a client seldom hits.
+/// </summary>
 internal sealed class FormerMasterChecker
 {
     private const string Leads = "and leads epoch ";
@@ -57,7 +60,8 @@ internal sealed class FormerMasterChecker
         {
             _links[other].Call(["INFO", "replication"], TimeoutMs, reply =>
             {
-                if (reply is { IsError: false } && new NodeInfo(reply.Text, _world.Queue.NowMs) is { IsMaster: true, Quorum: { } quorum } info && info["write_lease"] == "held"
+                if (reply is { IsError: false } && new NodeInfo(reply.Text, _world.Queue.NowMs) is { IsMaster: true, Quorum: { } quorum } info
+                    && info["write_lease"] == "held"
                     && quorum.Epoch < epoch && quorum.Members.Contains(leader.Plan.DataAddress))
                 {
                     _world.Fail("leases", $"{other.Name} holds a lease of epoch {quorum.Epoch} after {leader.Name} has begun to lead epoch {epoch}");

@@ -33,7 +33,8 @@ internal static class FrozenSentinelsCheck
         void OnLogged(Host sentinel, string line)
         {
             // An operator's earlier action may still stop a master.
-            if (line.StartsWith("+promoted-slave", StringComparison.Ordinal) && masters.TrueForAll(master => master.Host.IsWanted && master.Host.Process == master.Process))
+            if (line.StartsWith("+promoted-slave", StringComparison.Ordinal)
+                && masters.TrueForAll(master => master.Host.IsWanted && master.Host.Process == master.Process))
             {
                 world.Fail("need", $"only sentinels stood still, and {sentinel.Name} logs {line}");
             }

@@ -5,7 +5,10 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>A round with only faults that a master survives, so it must not be replaced. Unless they slow down the master itself, it must keep its lease, too. Mixed with other faults, one could not tell whether a failover was needed.</summary>
+/// <summary>
+/// A round with only faults that a master survives, so it must not be replaced. Unless they slow down the master itself, it must keep its lease, too. Mixed
+/// with other faults, one could not tell whether a failover was needed.
+/// </summary>
 internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterSlowed)
 {
     private const double Chance = 0.12;

@@ -5,7 +5,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks the advice for a shard that waits for an operator to accept a loss: some log names the command, and the master's description of its members is consistent. The sentinel that receives the command first logs which node will lead.</summary>
+/// <summary>
+/// Checks the advice for a shard that waits for an operator to accept a loss: some log names the command, and the master's description of its members is
+/// consistent. The sentinel that receives the command first logs which node will lead.
+/// </summary>
 internal sealed partial class LossAdviceChecker
 {
     private const string Command = "SENTINEL ACCEPT-DATA-LOSS";
@@ -45,10 +48,14 @@ internal sealed partial class LossAdviceChecker
         }
     }
 
-    /// <summary>A master knows that a member may have lost writes only because that member is connected and reports it. Counting it as absent would send the operator looking for a node that is running.</summary>
+    /// <summary>
+    /// A master knows that a member may have lost writes only because that member is connected and reports it. Counting it as absent would send the operator
+    /// looking for a node that is running.
+    /// </summary>
     private void CheckCount(Host master, string problem)
     {
-        if (Account().Match(problem) is { Success: true, Groups: var account } && int.Parse(account["connected"].Value, CultureInfo.InvariantCulture) < account["named"].Value.Split(" and ").Length)
+        if (Account().Match(problem) is { Success: true, Groups: var account }
+            && int.Parse(account["connected"].Value, CultureInfo.InvariantCulture) < account["named"].Value.Split(" and ").Length)
         {
             _world.Fail("advice", $"{master} names more members than it counts as connected: {problem}");
         }
@@ -65,7 +72,9 @@ internal sealed partial class LossAdviceChecker
         }
 
         // A member that cannot load its files needs a repair first, and its own log says which.
-        var members = _world.DataHosts.Where(host => quorum.Members.Contains(host.Plan.DataAddress)).Select(_world.Monitoring.InfoOf).Where(info => info?.Quorum is { IsLoading: false }).ToList();
-        return members.Count == quorum.Members.Count && !members.Exists(info => info!.IsAtWork) && members.Count(info => info!.Quorum!.IsWhole) < quorum.Majority;
+        var members = _world.DataHosts.Where(host => quorum.Members.Contains(host.Plan.DataAddress)).Select(_world.Monitoring.InfoOf)
+            .Where(info => info?.Quorum is { IsLoading: false }).ToList();
+        return members.Count == quorum.Members.Count && !members.Exists(info => info!.IsAtWork)
+            && members.Count(info => info!.Quorum!.IsWhole) < quorum.Majority;
     }
 }

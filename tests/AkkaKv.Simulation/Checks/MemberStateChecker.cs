@@ -9,8 +9,14 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks that a quorum member reports its state truthfully. If it reports no loss, it has every write that it confirmed, undamaged. It distrusts its files only if a fault has hit them.</summary>
-/// <remarks>A false report loses writes or stops a shard only when other nodes fail at the same time, which is rare. So the reports themselves are checked, in logs and on the wire.</remarks>
+/// <summary>
+/// Checks that a quorum member reports its state truthfully. If it reports no loss, it has every write that it confirmed, undamaged. It distrusts its files
+/// only if a fault has hit them.
+/// </summary>
+/// <remarks>
+/// A false report loses writes or stops a shard only when other nodes fail at the same time, which is rare. So the reports themselves are checked, in logs and
+/// on the wire.
+/// </remarks>
 internal sealed partial class MemberStateChecker
 {
     /// <summary>Longer than a replica's handshake.</summary>
@@ -121,11 +127,14 @@ internal sealed partial class MemberStateChecker
     {
         if (offset < confirmed)
         {
-            _world.Fail("standing", $"{member.Name} tells {listener} that it has lost nothing and is at offset {offset}, but it has confirmed offset {confirmed}");
+            _world.Fail(
+                "standing", $"{member.Name} tells {listener} that it has lost nothing and is at offset {offset}, but it has confirmed offset {confirmed}");
         }
     }
 
-    [GeneratedRegex(@"^This node (has every write that it ever confirmed \(epoch \d+, offset (?<offset>\d+)|starts without data|has data but|may not have every write(?<otherFiles>.*are not the last ones)?)")]
+    [GeneratedRegex(
+        @"^This node (has every write that it ever confirmed \(epoch \d+, offset (?<offset>\d+)|starts without data|has data but|"
+            + @"may not have every write(?<otherFiles>.*are not the last ones)?)")]
     private static partial Regex StartLine();
 
     private sealed class Member(string name)

@@ -7,8 +7,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>
-/// With <c>shards = ["*"]</c>, a node that gets SIGTERM waits as long as it reaches a sentinel or a node of another shard, and nodes that get it together do not leave a shard's slots without a
-/// majority. The operator starts such nodes again, so nothing else would show that they went too early.
+/// With <c>shards = ["*"]</c>, a node that gets SIGTERM waits as long as it reaches a sentinel or a node of another shard, and nodes that get it together do
+/// not leave a shard's slots without a majority. The operator starts such nodes again, so nothing else would show that they went too early.
 /// </summary>
 internal sealed class NodeShutdownChecker
 {
@@ -71,7 +71,8 @@ internal sealed class NodeShutdownChecker
 
     private void OnSignalled(Host node)
     {
-        if (node is { HasData: true, Process: { IsServing: true } process } && ShardOf(node) != "" && _departures.GetValueOrDefault(node) is not { IsWaiting: true })
+        if (node is { HasData: true, Process: { IsServing: true } process } && ShardOf(node) != ""
+            && _departures.GetValueOrDefault(node) is not { IsWaiting: true })
         {
             _departures[node] = new NodeShutdownRecord(_world, node, process, (host, member) => IsWitness(node, host, member));
         }
@@ -103,7 +104,8 @@ internal sealed class NodeShutdownChecker
         else if (line.StartsWith("This node stops", StringComparison.Ordinal) || line == "refuses to stop")
         {
             _departures.Remove(node);
-            if (line.Contains("no sentinel answers", StringComparison.Ordinal) && departure.IsUndisturbed && departure.Witnesses.FirstOrDefault() is { } witness)
+            if (line.Contains("no sentinel answers", StringComparison.Ordinal) && departure.IsUndisturbed
+                && departure.Witnesses.FirstOrDefault() is { } witness)
             {
                 _world.Fail("departure", $"{node.Name} stops without the sentinels' consent, though it has reached {witness.Name} all the time");
             }

@@ -44,7 +44,8 @@ internal sealed class NodeShutdownRecord
     public bool IsWaiting => !_process.Life.IsOver && !HasStopped;
 
     /// <summary>The processes that should answer the node, and that were healthy and known to it throughout.</summary>
-    public IEnumerable<Host> Witnesses => _witnesses.Where(witness => witness.Member.IsAlive && !witness.Host.Process!.WasSignalled).Select(witness => witness.Host);
+    public IEnumerable<Host> Witnesses =>
+        _witnesses.Where(witness => witness.Member.IsAlive && !witness.Host.Process!.WasSignalled).Select(witness => witness.Host);
 
     private bool IsWell(Host host) => host is { IsServing: true, Hardware.BlockingSyncMs: 0 } && host.Hardware.ClockReadingNs == _world.Options.ClockReadingNs;
 

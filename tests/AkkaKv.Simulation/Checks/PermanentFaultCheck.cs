@@ -5,12 +5,17 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>One permanent fault hits a master of a healthy cluster. The other nodes of its shard are a majority and reach the sentinels, so the shard must commit writes again. Waiting for the end of all faults would not test that.</summary>
+/// <summary>
+/// One permanent fault hits a master of a healthy cluster. The other nodes of its shard are a majority and reach the sentinels, so the shard must commit writes
+/// again. Waiting for the end of all faults would not test that.
+/// </summary>
 internal sealed class PermanentFaultCheck(Fault fault)
 {
     private const double Chance = 0.3;
 
-    /// <summary>Silent links end after up to 16 s. The master then waits 3 s for its replicas, and the sentinels 3 s more, before the failover begins.</summary>
+    /// <summary>
+    /// Silent links end after up to 16 s. The master then waits 3 s for its replicas, and the sentinels 3 s more, before the failover begins.
+    /// </summary>
     private const long OutageMaxMs = 24_000;
 
     /// <summary>Long enough for the membership to remove a node.</summary>
@@ -55,7 +60,8 @@ internal sealed class PermanentFaultCheck(Fault fault)
         bool HasLeft(Host node) => !node.IsWanted || world.Monitoring.InfoOf(node) is { Quorum: null };
         if (!world.RunUntil(() => shard.Exists(Commits) || shard.Exists(HasLeft), limitMs) && !OnlyMissesLeases(world, master))
         {
-            throw new InvariantViolation("availability", $"the shard of {master.Name} has committed nothing for {limitMs} ms after {fault.Name}, though its other nodes are well");
+            throw new InvariantViolation(
+                "availability", $"the shard of {master.Name} has committed nothing for {limitMs} ms after {fault.Name}, though its other nodes are well");
         }
 
         world.Run(scene.Random.Pick(0, 0, 0, LingerMs));
@@ -63,7 +69,10 @@ internal sealed class PermanentFaultCheck(Fault fault)
         scene.RepairAll();
     }
 
-    /// <summary>The master answers the sentinels and reports to them, but their messages do not reach its cluster port. They cannot see that, and no replacement is promised.</summary>
+    /// <summary>
+    /// The master answers the sentinels and reports to them, but their messages do not reach its cluster port. They cannot see that, and no replacement is
+    /// promised.
+    /// </summary>
     private static bool OnlyMissesLeases(ClusterWorld world, Host master) => world.SentinelHosts.Any(sentinel =>
         world.Fabric.Check(sentinel.Address, master.Address, Topology.ClusterPort) != PacketFate.Open
         && world.Fabric.Check(master.Address, sentinel.Address, Topology.ClusterPort) == PacketFate.Open
@@ -71,5 +80,6 @@ internal sealed class PermanentFaultCheck(Fault fault)
 
     private static bool HasAllMembers(ClusterWorld world, Host master) =>
         world.Monitoring.InfoOf(master) is { Quorum.Members: { Count: >= 3 } members }
-        && members.All(name => world.DataHosts.Any(node => node.Plan.DataAddress == name && (node == master || world.Monitoring.InfoOf(node)?.MasterHost == master.Address)));
+        && members.All(name =>
+            world.DataHosts.Any(node => node.Plan.DataAddress == name && (node == master || world.Monitoring.InfoOf(node)?.MasterHost == master.Address)));
 }

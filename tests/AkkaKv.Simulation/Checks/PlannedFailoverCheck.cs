@@ -7,7 +7,9 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>A master that hands its role over loses no acknowledged write, with a quorum or without, and no node needs a full resynchronisation afterwards.</summary>
+/// <summary>
+/// A master that hands its role over loses no acknowledged write, with a quorum or without, and no node needs a full resynchronisation afterwards.
+/// </summary>
 internal sealed class PlannedFailoverCheck(ClusterWorld world, ConvergenceChecker convergence)
 {
     private const string Key = "planned-failover";
@@ -36,14 +38,16 @@ internal sealed class PlannedFailoverCheck(ClusterWorld world, ConvergenceChecke
         }
 
         // A node whose last save has failed refuses writes as a master, and is replaced in turn.
-        if (convergence.AskAll("INFO", "persistence").Values.Any(reply => new NodeInfo(reply?.Text ?? "", world.Queue.NowMs)["rdb_last_bgsave_status"] == "err"))
+        if (convergence.AskAll("INFO",
+            "persistence").Values.Any(reply => new NodeInfo(reply?.Text ?? "", world.Queue.NowMs)["rdb_last_bgsave_status"] == "err"))
         {
             return;
         }
 
         // The bases of a backup count as full resynchronisations, too.
         var hasNodeAsked = false;
-        world.Logged += (_, line) => hasNodeAsked |= world.DataHosts.Any(node => line.StartsWith($"Full resync requested by replica {node.Address}:", StringComparison.Ordinal));
+        world.Logged += (_, line) => hasNodeAsked |= world.DataHosts.Any(
+            node => line.StartsWith($"Full resync requested by replica {node.Address}:", StringComparison.Ordinal));
         var fullSyncs = CountFullSyncs();
         var link = world.Cli.Connect(master, Topology.DataPort);
         Write(link);
@@ -85,7 +89,8 @@ internal sealed class PlannedFailoverCheck(ClusterWorld world, ConvergenceChecke
         }
         else
         {
-            world.Cli.Order(world.Random.Pick([.. world.SentinelHosts]), Topology.SentinelPort, ["SENTINEL", "FAILOVER", Topology.SingleMasterName, "COORDINATED"]);
+            world.Cli.Order(
+                world.Random.Pick([.. world.SentinelHosts]), Topology.SentinelPort, ["SENTINEL", "FAILOVER", Topology.SingleMasterName, "COORDINATED"]);
         }
     }
 

@@ -10,7 +10,9 @@ internal sealed class PublishBacklogChecker(ClusterWorld world)
     /// <summary>The manual's bound, and the longest message that is relayed. That also leaves room for the nodes' other messages.</summary>
     private const long BytesMax = (64 + 7) << 20;
 
-    /// <summary>For each publisher, the hosts that it has seen removed. Akka drops the messages queued for them, but the simulated transport may keep them.</summary>
+    /// <summary>
+    /// For each publisher, the hosts that it has seen removed. Akka drops the messages queued for them, but the simulated transport may keep them.
+    /// </summary>
     private readonly Dictionary<SimulatedMember, HashSet<string>> _removed = [];
 
     public static void Watch(ClusterWorld world) => world.Membership.Sent += new PublishBacklogChecker(world).OnSent;

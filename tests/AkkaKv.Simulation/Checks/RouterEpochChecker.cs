@@ -6,7 +6,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks that sentinels that lost their disks continue from the epochs that a running router knows. Otherwise the router would ignore their next failovers, which shows only after several more.</summary>
+/// <summary>
+/// Checks that sentinels that lost their disks continue from the epochs that a running router knows. Otherwise the router would ignore their next failovers,
+/// which shows only after several more.
+/// </summary>
 internal sealed partial class RouterEpochChecker
 {
     private const long CatchUpMaxMs = 10_000;
@@ -39,7 +42,8 @@ internal sealed partial class RouterEpochChecker
         {
             if (_world.Queue.NowMs >= endMs && ahead[0] is var ((router, shard), (_, epoch)))
             {
-                throw new InvariantViolation("epochs", $"{router.Name} forwards to the master of {shard} in epoch {epoch}, and the sentinels count from an earlier one");
+                throw new InvariantViolation(
+                    "epochs", $"{router.Name} forwards to the master of {shard} in epoch {epoch}, and the sentinels count from an earlier one");
             }
 
             foreach (var sentinel in _world.SentinelHosts)
@@ -50,7 +54,8 @@ internal sealed partial class RouterEpochChecker
         }
     }
 
-    private static long EpochOf(RespValue master) => long.Parse(master.Items.SkipWhile(item => item.Text != "config-epoch").ElementAt(1).Text, CultureInfo.InvariantCulture);
+    private static long EpochOf(RespValue master) =>
+        long.Parse(master.Items.SkipWhile(item => item.Text != "config-epoch").ElementAt(1).Text, CultureInfo.InvariantCulture);
 
     [GeneratedRegex(@"^Forwarding for (?<shard>\S+) to the master \S+, epoch (?<epoch>\d+)$")]
     private static partial Regex Forwarding();

@@ -7,8 +7,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>
-/// Reads the messages between the nodes. While a sentinel keeps its disk, it votes once in an epoch and its epochs never go back. An epoch has one leader, which has
-/// a majority's votes; a configuration names one master, and a version of the slot map has one content.
+/// Reads the messages between the nodes. While a sentinel keeps its disk, it votes once in an epoch and its epochs never go back. An epoch has one leader,
+/// which has a majority's votes; a configuration names one master, and a version of the slot map has one content.
 /// </summary>
 internal sealed class SentinelChecker
 {
@@ -21,7 +21,9 @@ internal sealed class SentinelChecker
 
     private SentinelChecker(ClusterWorld world) => _world = world;
 
-    /// <summary>Epochs restart after a majority has lost its disks, and when a shard is recreated under a former name. A forced failover needs no majority.</summary>
+    /// <summary>
+    /// Epochs restart after a majority has lost its disks, and when a shard is recreated under a former name. A forced failover needs no majority.
+    /// </summary>
     private bool AreEpochsUnique => RemembersThePast(_world) && !_world.Counts.ContainsKey("forced-failover") && _world.Options.Layout != Layout.FoundShards;
 
     /// <summary>False once a majority of the sentinels has lost its disks.</summary>
@@ -69,7 +71,8 @@ internal sealed class SentinelChecker
     private void CheckEpochs(Host sender, SentinelHello hello)
     {
         var key = (sender, sender.Disks, hello.MasterName);
-        if (_hellos.TryGetValue(key, out var last) && (hello.CurrentEpoch < last.CurrentEpoch || hello.ConfigEpoch < last.ConfigEpoch || hello.LeaderEpoch < last.LeaderEpoch))
+        if (_hellos.TryGetValue(key, out var last)
+            && (hello.CurrentEpoch < last.CurrentEpoch || hello.ConfigEpoch < last.ConfigEpoch || hello.LeaderEpoch < last.LeaderEpoch))
         {
             _world.Fail("epochs", $"{sender.Name} said {last}, and now says {hello}");
         }
@@ -82,7 +85,8 @@ internal sealed class SentinelChecker
         var election = (hello.MasterName, hello.FailoverEpoch);
         if (!_leaders.ContainsKey(election))
         {
-            var votes = _votes.Where(vote => (vote.Key.Master, vote.Key.Epoch) == election && vote.Value == hello.SenderId).DistinctBy(vote => vote.Key.Voter).Count();
+            var votes = _votes.Where(vote => (vote.Key.Master, vote.Key.Epoch) == election && vote.Value == hello.SenderId)
+                .DistinctBy(vote => vote.Key.Voter).Count();
             if (2 * votes <= _world.Options.Sentinels)
             {
                 _world.Fail("leaders", $"{hello.SenderId} leads in {election} with {votes} votes of {_world.Options.Sentinels}");

@@ -2,7 +2,10 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks that a data node that discards its files leaves those of the sentinel in its process alone. The other sentinels would make up for the loss, so no client would notice it.</summary>
+/// <summary>
+/// Checks that a data node that discards its files leaves those of the sentinel in its process alone. The other sentinels would make up for the loss, so no
+/// client would notice it.
+/// </summary>
 internal static class SentinelFileChecker
 {
     public static void Watch(ClusterWorld world)

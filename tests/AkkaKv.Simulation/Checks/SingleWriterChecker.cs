@@ -9,7 +9,9 @@ namespace AkkaKv.Simulation.Checks;
 /// <summary>Reads the masters' INFO. No two nodes of a shard hold a lease at the same time, and no two serve in the same epoch of a quorum.</summary>
 internal sealed class SingleWriterChecker
 {
-    /// <summary>The share of a reported lease time that is certain. The node's clock may be fast, and a process may be ahead of the event queue's time.</summary>
+    /// <summary>
+    /// The share of a reported lease time that is certain. The node's clock may be fast, and a process may be ahead of the event queue's time.
+    /// </summary>
     private const double SureShare = 0.9;
     private const long MarginMs = 50;
 
@@ -44,7 +46,8 @@ internal sealed class SingleWriterChecker
         }
 
         CheckLease(host, info);
-        if (info["quorum_serving"] == "1" && info.Quorum is { Epoch: var epoch } && !_masters.TryAdd((host.Plan.Shard, epoch), host) && _masters[(host.Plan.Shard, epoch)] is var first && first != host)
+        if (info["quorum_serving"] == "1" && info.Quorum is { Epoch: var epoch } && !_masters.TryAdd((host.Plan.Shard, epoch), host)
+            && _masters[(host.Plan.Shard, epoch)] is var first && first != host)
         {
             _world.Fail("writers", $"{first.Name} and {host.Name} have both served in epoch {epoch}");
         }
@@ -86,7 +89,8 @@ internal sealed class SingleWriterChecker
     /// <summary>Without a quorum the sentinels assume that a master is dead if it refuses connections.</summary>
     private void OnRefused(string address, int port)
     {
-        if (!_world.Options.HasQuorum && port == Topology.DataPort && _world.Hosts.FirstOrDefault(one => one.Address == address) is { Process.IsServing: true } host)
+        if (!_world.Options.HasQuorum && port == Topology.DataPort
+            && _world.Hosts.FirstOrDefault(one => one.Address == address) is { Process.IsServing: true } host)
         {
             _takenForDead.Add(host);
         }

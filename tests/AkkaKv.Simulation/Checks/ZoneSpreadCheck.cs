@@ -90,7 +90,8 @@ internal sealed class ZoneSpreadCheck(ClusterWorld world)
                     return $"the shard of {string.Join(' ', shard)} lacks a member, and {outsider} is free";
                 }
 
-                if (shard.Except(masters).FirstOrDefault(replica => Gain(shard, outsider, replica) + (other is null ? 0 : Gain(other, replica, outsider)) > 0) is { } misplaced)
+                if (shard.Except(masters)
+                    .FirstOrDefault(replica => Gain(shard, outsider, replica) + (other is null ? 0 : Gain(other, replica, outsider)) > 0) is { } misplaced)
                 {
                     return $"{outsider} should replace {misplaced} among {string.Join(' ', shard.Select(node => $"{node}/{node.Zone}"))}";
                 }

@@ -15,7 +15,9 @@ internal enum Layout
     FoundShards,
 }
 
-/// <summary>The configuration of a simulated cluster. Each seed draws a different mix and leaves most features out, so that the rest is exercised often (swarm testing).</summary>
+/// <summary>
+/// The configuration of a simulated cluster. Each seed draws a different mix and leaves most features out, so that the rest is exercised often (swarm testing).
+/// </summary>
 internal sealed record ClusterOptions
 {
     private const string ReplyTimeoutPath = "replication.quorum.reply-timeout";
@@ -126,7 +128,8 @@ internal sealed record ClusterOptions
         $"persistence.appendonly={(AppendFsync is null ? "off" : "on")}",
         $"persistence.appendfsync={AppendFsync ?? "everysec"}",
         $"keyspace.max-memory={MaxMemoryBytes}",
-        $"keyspace.eviction.policy={Eviction switch { EvictionPolicy.VolatileLru => "volatile-" + Recency, EvictionPolicy.AllKeysLru => "allkeys-" + Recency, EvictionPolicy.AllKeysRandom => "allkeys-random", _ => "noeviction" }}",
+        $"keyspace.eviction.policy={Eviction switch { EvictionPolicy.VolatileLru => "volatile-" + Recency, EvictionPolicy.AllKeysLru => "allkeys-" + Recency,
+            EvictionPolicy.AllKeysRandom => "allkeys-random", _ => "noeviction" }}",
         .. DataTuning,
     ];
 
@@ -153,7 +156,9 @@ internal sealed record ClusterOptions
             AppendFsync = random.Pick("always", "always", "everysec", "everysec", "no", null),
             DownAfterMs = random.Pick(500, 1_000, 1_000, 2_000),
             MaxMemoryBytes = isCache ? random.Pick(2, 3, 5) << 20 : 0,
-            Eviction = isCache ? random.Pick(EvictionPolicy.VolatileLru, EvictionPolicy.VolatileLru, EvictionPolicy.AllKeysLru, EvictionPolicy.AllKeysRandom) : EvictionPolicy.NoEviction,
+            Eviction = isCache
+                ? random.Pick(EvictionPolicy.VolatileLru, EvictionPolicy.VolatileLru, EvictionPolicy.AllKeysLru, EvictionPolicy.AllKeysRandom)
+                : EvictionPolicy.NoEviction,
             DataTuning = DrawDataTuning(random),
             SentinelTuning = DrawSentinelTuning(random),
             ClockDriftMax = random.Pick(0, 0.01, 0.05),
@@ -176,16 +181,19 @@ internal sealed record ClusterOptions
     }
 
     public override string ToString() =>
-        $"{Layout}, {Shards} x {NodesPerShard} data nodes, {Sentinels} sentinels{(SentinelsShareHosts ? " on their hosts" : "")}, {Routers} routers, quorum {HasQuorum}{(HasPassword ? ", with a password" : "")}"
+        $"{Layout}, {Shards} x {NodesPerShard} data nodes, {Sentinels} sentinels{(SentinelsShareHosts ? " on their hosts" : "")}, {Routers} routers, "
+            + $"quorum {HasQuorum}{(HasPassword ? ", with a password" : "")}"
         + (Zones.Length > 0 ? $", zones {Zones}\n" : "\n")
         + $"{string.Join(' ', DataSettings.Concat(SentinelSettings))}\n"
-        + $"drift {ClockDriftMax}, date error {DateErrorMaxMs} ms, {ClockReadingNs} ns per clock reading, background work within {BackgroundDelayMaxUs} us, {Weather}\n{Workload}";
+        + $"drift {ClockDriftMax}, date error {DateErrorMaxMs} ms, {ClockReadingNs} ns per clock reading, background work within {BackgroundDelayMaxUs} us, "
+        + $"{Weather}\n{Workload}";
 
     /// <summary>Bulk writes are affordable only without an append-only file, and their pace is the network's only if a quorum holds the replies.</summary>
     private static ClusterOptions DrawRareEvents(ClusterOptions options, SimulationRandom random)
     {
         var hasBulkWriter = random.Chance(0.6)
-            && options is { Layout: Layout.DeclaredShards, Shards: > 1, HasQuorum: true, AppendFsync: null, MaxMemoryBytes: 0, Weather.WindowBytes: >= 256 * 1024 };
+            && options is { Layout: Layout.DeclaredShards, Shards: > 1, HasQuorum: true, AppendFsync: null, MaxMemoryBytes: 0,
+                Weather.WindowBytes: >= 256 * 1024 };
         return options with
         {
             HasBulkWriter = hasBulkWriter,
@@ -202,7 +210,9 @@ internal sealed record ClusterOptions
     };
 
     private static ClusterOptions DrawZones(ClusterOptions options, SimulationRandom random) =>
-        random.Chance(options.Layout == Layout.FoundShards ? 0.4 : 0.1) ? options with { Zones = random.Pick("abc", "abc", "aabbcc", "aabbcc", "ab", "abcd") } : options;
+        random.Chance(options.Layout == Layout.FoundShards ? 0.4 : 0.1)
+            ? options with { Zones = random.Pick("abc", "abc", "aabbcc", "aabbcc", "ab", "abcd") }
+            : options;
 
     private static ClusterOptions DrawModules(ClusterOptions options, SimulationRandom random) => !random.Chance(1.0 / 3) ? options : options with
     {
@@ -210,7 +220,8 @@ internal sealed record ClusterOptions
     };
 
     /// <summary>Queries are cut into slices by time, so most of these worlds have slow machines.</summary>
-    private static ClusterOptions DrawSearch(ClusterOptions options, SimulationRandom random) => !random.Chance(options.HasShards ? 0.4 : 0.15) ? options : options with
+    private static ClusterOptions DrawSearch(ClusterOptions options, SimulationRandom random) =>
+        !random.Chance(options.HasShards ? 0.4 : 0.15) ? options : options with
     {
         ClockReadingNs = random.Pick(options.ClockReadingNs, 20_000, 50_000, 50_000),
         Workload = options.Workload with { HasSearch = true, Database = 0 },
@@ -237,6 +248,7 @@ internal sealed record ClusterOptions
     {
         var delayMinUs = random.Pick(50L, 200L, 2_000L);
         return new NetworkConditions(
-            delayMinUs, delayMinUs + random.Pick(50L, 500L, 8_000L), random.Pick(0, 0, 0.001, 0.01), random.Pick(20_000L, 250_000L), random.Pick(0.01, 0.3), random.Pick(64, 256, 2_048) * 1024);
+            delayMinUs, delayMinUs + random.Pick(50L, 500L, 8_000L), random.Pick(0, 0, 0.001, 0.01), random.Pick(20_000L, 250_000L), random.Pick(0.01, 0.3),
+            random.Pick(64, 256, 2_048) * 1024);
     }
 }

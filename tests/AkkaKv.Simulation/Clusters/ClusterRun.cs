@@ -7,7 +7,10 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Clusters;
 
-/// <summary>Runs one simulation: the cluster starts and goes through rounds of faults and recovery while clients work. Then its data are compared with the replies that the clients got.</summary>
+/// <summary>
+/// Runs one simulation: the cluster starts and goes through rounds of faults and recovery while clients work. Then its data are compared with the replies that
+/// the clients got.
+/// </summary>
 internal sealed class ClusterRun
 {
     private const long StartMaxMs = 60_000;
@@ -95,7 +98,8 @@ internal sealed class ClusterRun
         using var world = new ClusterWorld(ClusterOptions.Draw(seed, random.Fork()), random, TraceLevel.None);
         var run = new ClusterRun(seed, world, null);
         return new HashSet<string>(
-            [.. world.Options.Features, .. run._faults.Features, .. run._lasting?.Features ?? [], .. run._harmless?.Features ?? [], .. run._tool?.Plan.Features ?? []],
+            [.. world.Options.Features, .. run._faults.Features, .. run._lasting?.Features ?? [], .. run._harmless?.Features ?? [],
+                .. run._tool?.Plan.Features ?? []],
             StringComparer.OrdinalIgnoreCase);
     }
 

@@ -117,7 +117,9 @@ internal sealed class ClusterWorld : IDisposable
     /// <summary>All clusters that share this one's time, itself included.</summary>
     public IReadOnlyList<ClusterWorld> Sites => _sites;
 
-    /// <summary>Adds a cluster with a network of its own, which only tools reach. It shares time, trace and counts, and is disposed with the first one.</summary>
+    /// <summary>
+    /// Adds a cluster with a network of its own, which only tools reach. It shares time, trace and counts, and is disposed with the first one.
+    /// </summary>
     public ClusterWorld AddSite(ClusterOptions options, SimulationRandom random) => new(options, random, TraceLevel.None, _first);
 
     /// <summary>Starts the processes, in any order.</summary>

@@ -3,7 +3,9 @@ namespace AkkaKv.Simulation.Clusters;
 /// <summary>Regression seeds that must keep their worlds.</summary>
 internal static class PinnedSeeds
 {
-    /// <summary>Seeds that never draw the newer commands. Adding a seed can change its world, so new failures go into <see cref="Tests.ClusterTests"/>.</summary>
+    /// <summary>
+    /// Seeds that never draw the newer commands. Adding a seed can change its world, so new failures go into <see cref="Tests.ClusterTests"/>.
+    /// </summary>
     public static IReadOnlyList<ulong> WithOlderCommands { get; } =
     [
         73, 363, 499, 531, 684, 1912, 100040, 100230, 100331, 100351, 100390, 100466, 100504, 100650, 300025, 300043, 300056, 300133, 400045, 500185,
@@ -16,7 +18,8 @@ internal static class PinnedSeeds
     public static IReadOnlyList<ulong> WithoutTools { get; } = [.. WithOlderCommands, 2000823];
 
     /// <summary>Seeds that never draw zones.</summary>
-    public static IReadOnlyList<ulong> WithoutZones { get; } = [.. WithoutTools, 3000054, 3000168, 3003003, 3010442, 3012896, 3013359, 3030013, 3030245, 5000135];
+    public static IReadOnlyList<ulong> WithoutZones { get; } = [.. WithoutTools, 3000054, 3000168, 3003003, 3010442, 3012896, 3013359, 3030013,
+        3030245, 5000135];
 
     /// <summary>Seeds that never draw JSON documents, filters or sketches.</summary>
     public static IReadOnlyList<ulong> WithoutModules { get; } =

@@ -36,7 +36,8 @@ internal sealed class Topology
         for (var index = 0; index < dataNodes + spares; index++)
         {
             var roles = options.SentinelsShareHosts && index < Math.Min(options.Sentinels, dataNodes) ? RoleSet.Data | RoleSet.Sentinel : RoleSet.Data;
-            _hosts.Add(new HostPlan($"{prefix}d{index + 1}", $"10.{site}.1.{index + 1}", roles, options.Layout == Layout.DeclaredShards ? index / options.NodesPerShard : 0, index >= dataNodes));
+            _hosts.Add(new HostPlan($"{prefix}d{index + 1}", $"10.{site}.1.{index + 1}", roles,
+                options.Layout == Layout.DeclaredShards ? index / options.NodesPerShard : 0, index >= dataNodes));
         }
         for (var index = Sentinels.Count(); index < options.Sentinels; index++)
         {
@@ -64,7 +65,9 @@ internal sealed class Topology
 
     private IEnumerable<HostPlan> Sentinels => _hosts.Where(host => host.Roles.HasFlag(RoleSet.Sentinel));
 
-    /// <summary>Writes a new list into the files of its members. A node that leaves the quorum keeps the former list, because a node must be in its own.</summary>
+    /// <summary>
+    /// Writes a new list into the files of its members. A node that leaves the quorum keeps the former list, because a node must be in its own.
+    /// </summary>
     public void ChangeQuorum(IReadOnlyList<HostPlan> nodes) => (_formerQuorumNodes, QuorumNodes) = (QuorumNodes, nodes);
 
     /// <summary>The initial zone of a host. Routers run next to the clients and have no zone.</summary>
@@ -76,7 +79,8 @@ internal sealed class Topology
 
     /// <summary>The arguments of <c>--set</c> with which a host's process starts.</summary>
     public IReadOnlyList<string> SettingsOf(Host host) =>
-        [.. Common(host.Plan).Concat(host.Zone.Length > 0 ? [$"zone={host.Zone}"] : []).Concat(_options.CommonSettings).Concat(OfRoles(host.Plan)).Select(setting => "akkakv." + setting)];
+        [.. Common(host.Plan).Concat(host.Zone.Length > 0 ? [$"zone={host.Zone}"] : []).Concat(_options.CommonSettings).Concat(OfRoles(host.Plan))
+            .Select(setting => "akkakv." + setting)];
 
     private static string List(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(item => $"\"{item}\""))}]";
 
@@ -86,7 +90,8 @@ internal sealed class Topology
     {
         yield return $"name={host.Name}";
         yield return "data-dir=/data";
-        yield return $"roles={List(Enum.GetValues<RoleSet>().Where(role => int.IsPow2((int)role) && host.Roles.HasFlag(role)).Select(role => role.ToString().ToLowerInvariant()))}";
+        yield return $"roles={List(
+            Enum.GetValues<RoleSet>().Where(role => int.IsPow2((int)role) && host.Roles.HasFlag(role)).Select(role => role.ToString().ToLowerInvariant()))}";
         yield return $"cluster.host={host.Address}";
         yield return $"cluster.port={ClusterPort}";
         yield return "cluster.secret=only-for-the-simulation";
@@ -98,7 +103,8 @@ internal sealed class Topology
 
         if (_options.Layout == Layout.DeclaredShards)
         {
-            yield return $"shards={List(DataNodes.GroupBy(node => node.Shard).Take(DeclaredShards).Select(shard => string.Join(' ', shard.Select(node => node.DataAddress))))}";
+            yield return $"shards={List(
+                DataNodes.GroupBy(node => node.Shard).Take(DeclaredShards).Select(shard => string.Join(' ', shard.Select(node => node.DataAddress))))}";
         }
     }
 

@@ -15,7 +15,8 @@ internal static class DiskErrors
 
     public static IOException Full(string path) => new($"No space left on device : '{path}'", NoSpaceLeft);
 
-    public static IOException Locked(string path) => new($"The process cannot access the file '{path}' because it is being used by another process.", WouldBlock);
+    public static IOException Locked(string path) =>
+        new($"The process cannot access the file '{path}' because it is being used by another process.", WouldBlock);
 
     public static IOException Exists(string path) => new($"The file '{path}' already exists.", AlreadyExists);
 

@@ -9,7 +9,8 @@ internal readonly record struct DirectoryEntry(DirectoryInode Directory, string 
 }
 
 /// <summary>
-/// The names on a disk. A change becomes durable when its directory is synced, or by chance at a power cut. It does so atomically, and never before an earlier change to the same directory.
+/// The names on a disk. A change becomes durable when its directory is synced, or by chance at a power cut. It does so atomically, and never before an earlier
+/// change to the same directory.
 /// </summary>
 internal sealed class FileTree
 {
@@ -22,12 +23,15 @@ internal sealed class FileTree
 
     /// <exception cref="DirectoryNotFoundException">The path's parent is not a directory.</exception>
     public DirectoryEntry Locate(string path) =>
-        Split(path) is [.. var parents, var name] && Find(parents) is DirectoryInode parent ? new DirectoryEntry(parent, name) : throw DiskErrors.NoDirectory(path);
+        Split(path) is [.. var parents, var name] && Find(parents) is DirectoryInode parent
+            ? new DirectoryEntry(parent, name)
+            : throw DiskErrors.NoDirectory(path);
 
     /// <summary>Every file and directory with its full path, in sorted order.</summary>
     public IEnumerable<(string Path, Inode Inode)> Walk() => Walk("", _root);
 
-    public IEnumerable<(string Path, FileInode File)> WalkFiles() => Walk().Where(found => found.Inode is FileInode).Select(found => (found.Path, (FileInode)found.Inode));
+    public IEnumerable<(string Path, FileInode File)> WalkFiles() =>
+        Walk().Where(found => found.Inode is FileInode).Select(found => (found.Path, (FileInode)found.Inode));
 
     public void Link(DirectoryEntry entry, Inode inode) => Change((entry, inode));
 
@@ -142,7 +146,9 @@ internal sealed class FileTree
         _journal.Add(change);
     }
 
-    /// <summary>Makes durable the changes to some directories, the changes that are chosen, and every earlier change that shares a directory with one of them.</summary>
+    /// <summary>
+    /// Makes durable the changes to some directories, the changes that are chosen, and every earlier change that shares a directory with one of them.
+    /// </summary>
     private void Commit(HashSet<DirectoryInode> directories, Func<bool> isChosen)
     {
         var committed = new Stack<(DirectoryEntry Entry, Inode? Inode)[]>();

@@ -19,7 +19,8 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
 
     private FileTree Tree => HasEnded ? throw DiskErrors.Unmounted() : tree;
 
-    public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None, UnixFileMode? permissions = null)
+    public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,
+        UnixFileMode? permissions = null)
     {
         ArgumentOutOfRangeException.ThrowIfEqual((int)mode, (int)FileMode.Append, nameof(mode));
         var entry = Tree.Locate(path);
@@ -79,7 +80,8 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     public void Copy(string source, string target, bool overwrite = false)
     {
         var bytes = this.ReadAllBytes(source);
-        using var copy = Open(target, overwrite ? FileMode.Create : FileMode.CreateNew, FileAccess.Write, FileShare.None, permissions: GetStatus(source)?.Permissions);
+        using var copy = Open(
+            target, overwrite ? FileMode.Create : FileMode.CreateNew, FileAccess.Write, FileShare.None, permissions: GetStatus(source)?.Permissions);
         copy.Write(bytes, offset: 0);
     }
 
@@ -188,7 +190,8 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
 
     private DirectoryInode GetDirectory(string path) => Tree.Find(path) as DirectoryInode ?? throw DiskErrors.NoDirectory(path);
 
-    private string[] List<T>(string directory) => [.. GetDirectory(directory).Entries.Where(entry => entry.Value is T).Select(entry => Path.Combine(directory, entry.Key))];
+    private string[] List<T>(string directory) =>
+        [.. GetDirectory(directory).Entries.Where(entry => entry.Value is T).Select(entry => Path.Combine(directory, entry.Key))];
 
     private void Rename(string source, string target, bool overwrite)
     {

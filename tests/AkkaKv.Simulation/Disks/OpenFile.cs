@@ -3,7 +3,8 @@ using AkkaKv.Platform;
 namespace AkkaKv.Simulation.Disks;
 
 /// <summary>A file that a process has open on a <see cref="SimulatedDisk"/>.</summary>
-internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode inode, string path, FileAccess access, FileShare share, FileOptions options) : IDiskFile
+internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode inode, string path, FileAccess access, FileShare share, FileOptions options)
+    : IDiskFile
 {
     private bool _isClosed;
 
@@ -37,7 +38,9 @@ internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode 
             return;
         }
 
-        var fitting = disk.Capacity is { } capacity ? (int)Math.Clamp(inode.Length + Math.Max(0, capacity - disk.Used) - offset, 0, bytes.Length) : bytes.Length;
+        var fitting = disk.Capacity is { } capacity
+            ? (int)Math.Clamp(inode.Length + Math.Max(0, capacity - disk.Used) - offset, 0, bytes.Length)
+            : bytes.Length;
         if (disk.MayCrashAt(CrashPoint.InsideWrite))
         {
             inode.Write(bytes[..Math.Min(fitting, disk.PartOf(bytes.Length))], checked((int)offset));

@@ -5,8 +5,8 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Disks;
 
 /// <summary>
-/// The disk of one simulated machine, in memory, with the faults that it can have. It outlives the processes that mount it. It promises only what POSIX does: nothing is durable before
-/// its fsync, however old it is, and a file's fsync does not make its name durable.
+/// The disk of one simulated machine, in memory, with the faults that it can have. It outlives the processes that mount it. It promises only what POSIX does:
+/// nothing is durable before its fsync, however old it is, and a file's fsync does not make its name durable.
 /// </summary>
 internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset> now)
 {
@@ -32,7 +32,9 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     /// <summary>The probability that a write stores only some of its bytes and fails.</summary>
     public double FailWrites { get; set; }
 
-    /// <summary>The probability that the fsync of a file or directory fails. A file's unsynced bytes then stay readable, but a later fsync does not make them durable.</summary>
+    /// <summary>
+    /// The probability that the fsync of a file or directory fails. A file's unsynced bytes then stay readable, but a later fsync does not make them durable.
+    /// </summary>
     public double FailFsyncs { get; set; }
 
     /// <summary>The probability that a rename fails and changes nothing.</summary>
@@ -53,8 +55,8 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     }
 
     /// <summary>
-    /// What kill -9 does to every process that has mounted the disk: files are closed, locks end, and the page cache survives. From now on the old views change nothing. They report that no
-    /// path exists, and all their other calls throw an <see cref="IOException"/>.
+    /// What kill -9 does to every process that has mounted the disk: files are closed, locks end, and the page cache survives. From now on the old views change
+    /// nothing. They report that no path exists, and all their other calls throw an <see cref="IOException"/>.
     /// </summary>
     public void Unmount()
     {
@@ -76,8 +78,8 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     }
 
     /// <summary>
-    /// Calls <paramref name="crash"/> once, inside the last of the next <paramref name="operations"/> calls that have such a <paramref name="point"/>; for 0, at once. That call still returns
-    /// normally. <see cref="Unmount"/> cancels it.
+    /// Calls <paramref name="crash"/> once, inside the last of the next <paramref name="operations"/> calls that have such a <paramref name="point"/>; for 0,
+    /// at once. That call still returns normally. <see cref="Unmount"/> cancels it.
     /// </summary>
     public void CrashAfter(int operations, Action crash, CrashPoint point = CrashPoint.AfterCall)
     {
@@ -103,7 +105,8 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     }
 
     /// <summary>
-    /// Makes the last bytes of the newest non-empty file that passes the filter read as zeros until the next <see cref="PowerCut"/>. Returns its path, or null if there is none.
+    /// Makes the last bytes of the newest non-empty file that passes the filter read as zeros until the next <see cref="PowerCut"/>. Returns its path, or null
+    /// if there is none.
     /// </summary>
     public string? ZeroEnd(Func<string, bool> filter, int lengthMax)
     {
@@ -124,7 +127,8 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
 
     public DiskSnapshot Snapshot() => new(
         [.. _tree.Walk().Where(found => found.Inode is DirectoryInode).Select(found => found.Path)],
-        [.. _tree.WalkFiles().Select(found => new DiskSnapshot.SavedFile(found.Path, found.File.Bytes.ToArray(), found.File.Permissions, found.File.LastWriteUtc))]);
+        [.. _tree.WalkFiles()
+            .Select(found => new DiskSnapshot.SavedFile(found.Path, found.File.Bytes.ToArray(), found.File.Permissions, found.File.LastWriteUtc))]);
 
     /// <summary>Replaces everything with a backup, durably.</summary>
     public void Restore(DiskSnapshot snapshot)
@@ -133,7 +137,10 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
         Restore(snapshot, static _ => true);
     }
 
-    /// <summary>Replaces the files whose paths pass the filter with those of a backup, durably. Those that the backup lacks are deleted. All directories are synced afterwards.</summary>
+    /// <summary>
+    /// Replaces the files whose paths pass the filter with those of a backup, durably. Those that the backup lacks are deleted. All directories are synced
+    /// afterwards.
+    /// </summary>
     public void Restore(DiskSnapshot snapshot, Func<string, bool> filter)
     {
         foreach (var (path, _) in Files.Where(file => filter(file.Path)))

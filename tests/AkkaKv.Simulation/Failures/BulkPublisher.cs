@@ -7,7 +7,8 @@ namespace AkkaKv.Simulation.Failures;
 /// <remarks>It uses a replica, which relays each message to every data node. A master would also put it into the replication stream.</remarks>
 internal sealed class BulkPublisher(FaultContext scene, ClientLink link)
 {
-    public static readonly Fault[] All = [new("bulk-publishing", (scene, _) => Plan(scene)) { Fits = options => options.HasBulkPublisher, ChanceMin = 1, LastsAllRound = true }];
+    public static readonly Fault[] All =
+        [new("bulk-publishing", (scene, _) => Plan(scene)) { Fits = options => options.HasBulkPublisher, ChanceMin = 1, LastsAllRound = true }];
 
     private const string Counted = "large messages";
 

@@ -17,7 +17,8 @@ internal static class DiskFaults
         new("wipe-while-degraded", WipeWhileDegraded) { Fits = options => options is { HasQuorum: true, AppendFsync: not null } },
         new("wipe-sentinels", (scene, _) => WipeSentinels(scene)) { Fits = options => options is { HasQuorum: true, SentinelsShareHosts: false } },
         new("crash-in-write", (scene, host) => CrashAt(CrashPoint.InsideWrite, scene, host)),
-        new("crash-at-rename", (scene, host) => scene.GroupOf(host).Count(member => (member == host || scene.Random.Chance(0.5)) && CrashAt(CrashPoint.AfterRename, scene, member)) > 0),
+        new("crash-at-rename", (scene, host) =>
+            scene.GroupOf(host).Count(member => (member == host || scene.Random.Chance(0.5)) && CrashAt(CrashPoint.AfterRename, scene, member)) > 0),
     ];
 
     private const long ArmedMinMs = 5_000;

@@ -3,8 +3,8 @@ using AkkaKv.Simulation.Clusters;
 namespace AkkaKv.Simulation.Failures;
 
 /// <summary>
-/// Several faults at one host, one after the other: its disk misbehaves, things happen that make it write its files, and then it crashes. A disk's fault matters only when something is written,
-/// and shows only after a restart, so independent faults seldom get that far. When a chain ends, the next one begins.
+/// Several faults at one host, one after the other: its disk misbehaves, things happen that make it write its files, and then it crashes. A disk's fault
+/// matters only when something is written, and shows only after a restart, so independent faults seldom get that far. When a chain ends, the next one begins.
 /// </summary>
 internal sealed class FaultChain(FaultContext scene, Host victim, Queue<string> steps)
 {
@@ -17,7 +17,8 @@ internal sealed class FaultChain(FaultContext scene, Host victim, Queue<string> 
     /// <summary>The time that a fault gets to show in the victim's INFO.</summary>
     private const long EffectMs = 800;
 
-    private static readonly string[] Troubles = ["full-disk", "failing-writes", "failing-fsyncs", "failing-renames", "slow-disk", "crash-at-rename", "crash-in-write"];
+    private static readonly string[] Troubles = ["full-disk", "failing-writes", "failing-fsyncs", "failing-renames", "slow-disk", "crash-at-rename",
+        "crash-in-write"];
     private static readonly string[] Changes = ["terminate", "terminate", "fall-behind", "fall-behind", "sentinel-failover", "save", "rewrite"];
     private static readonly string[] Crashes = ["kill", "kill", "kill", "power-cut", "power-cut", "power-cut", "power-cut", "kill-group", "power-cut-group"];
 
@@ -32,7 +33,9 @@ internal sealed class FaultChain(FaultContext scene, Host victim, Queue<string> 
     private static void Begin(FaultContext scene)
     {
         var (world, random) = (scene.World, scene.Random);
-        var candidates = random.Chance(0.9) ? world.DataHosts.Where(node => world.Monitoring.InfoOf(node) is { IsAtWork: true }) : world.SentinelHosts.Where(sentinel => sentinel.IsServing);
+        var candidates = random.Chance(0.9)
+            ? world.DataHosts.Where(node => world.Monitoring.InfoOf(node) is { IsAtWork: true })
+            : world.SentinelHosts.Where(sentinel => sentinel.IsServing);
         if (scene.Pick(candidates) is not { } victim)
         {
             PlanNext(scene);

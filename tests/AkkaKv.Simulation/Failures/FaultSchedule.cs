@@ -47,7 +47,8 @@ internal sealed class FaultSchedule
 
     public static IEnumerable<Fault> Known =>
     [
-        .. ProcessFaults.All, .. LoadFaults.All, .. GroupFaults.All, .. DiskFaults.All, .. FileFaults.All, .. FaultChain.All, .. ReplicaLag.All, .. NetworkFaults.All,
+        .. ProcessFaults.All, .. LoadFaults.All, .. GroupFaults.All, .. DiskFaults.All, .. FileFaults.All, .. FaultChain.All, .. ReplicaLag.All,
+        .. NetworkFaults.All,
         .. ShardActions.All, .. NodeActions.All, .. ForeignDirectoryFault.All, .. BulkPublisher.All,
     ];
 
@@ -90,7 +91,8 @@ internal sealed class FaultSchedule
         }
     }
 
-    public override string ToString() => $"faults: {string.Join(' ', _kinds.Select(kind => kind.Name).Distinct())}; up to {_burstMax} within {_periodMaxMs} ms, {_triggerChance} of log lines";
+    public override string ToString() =>
+        $"faults: {string.Join(' ', _kinds.Select(kind => kind.Name).Distinct())}; up to {_burstMax} within {_periodMaxMs} ms, {_triggerChance} of log lines";
 
     private void PlanBurst(int round) => _world.Queue.AfterMs(_random.Between(1, _periodMaxMs), () =>
     {

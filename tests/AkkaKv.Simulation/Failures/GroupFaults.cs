@@ -21,7 +21,8 @@ internal static class GroupFaults
     private static bool LoseZone(FaultContext scene, Host host)
     {
         var (durationMs, fault, hasHappened) = (scene.DrawDurationMs(), scene.Random.Pick("kill", "power-cut", "pause"), false);
-        scene.Lasting(durationMs, durationMs + 500, () => hasHappened = host.Zone.Length > 0 && CauseAt(scene.World.Hosts.Where(other => other.Zone == host.Zone), scene, fault));
+        scene.Lasting(durationMs, durationMs + 500,
+            () => hasHappened = host.Zone.Length > 0 && CauseAt(scene.World.Hosts.Where(other => other.Zone == host.Zone), scene, fault));
         return hasHappened;
     }
 
@@ -33,7 +34,9 @@ internal static class GroupFaults
         return host.HasData && CauseAt(others.Where(other => other != survivor).Prepend(host), scene, "wipe");
     }
 
-    /// <summary>Two or more sentinels are down for longer than any request timeout, mostly the first ones, which act first. The same cause may stop a data node, too.</summary>
+    /// <summary>
+    /// Two or more sentinels are down for longer than any request timeout, mostly the first ones, which act first. The same cause may stop a data node, too.
+    /// </summary>
     private static bool StopSentinels(FaultContext scene, Host host)
     {
         var random = scene.Random;
@@ -48,7 +51,9 @@ internal static class GroupFaults
         return true;
     }
 
-    /// <summary>The processes end one after the other, so the data nodes differ in what they have. The sentinels had no volumes, and return with empty disks.</summary>
+    /// <summary>
+    /// The processes end one after the other, so the data nodes differ in what they have. The sentinels had no volumes, and return with empty disks.
+    /// </summary>
     private static bool Redeploy(FaultContext scene)
     {
         var (world, random) = (scene.World, scene.Random);

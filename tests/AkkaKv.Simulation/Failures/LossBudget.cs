@@ -4,7 +4,10 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>Tracks which nodes may have lost writes that they confirmed. As long as each shard has at most one such node at a time, it must recover by itself. Beyond that it may wait for an operator, but must still lose nothing until the operator accepts the loss.</summary>
+/// <summary>
+/// Tracks which nodes may have lost writes that they confirmed. As long as each shard has at most one such node at a time, it must recover by itself. Beyond
+/// that it may wait for an operator, but must still lose nothing until the operator accepts the loss.
+/// </summary>
 internal sealed class LossBudget
 {
     private readonly ClusterWorld _world;
@@ -69,7 +72,10 @@ internal sealed class LossBudget
     /// <summary>Whether a sentinel may lose its disk now. Only one may, until the cluster has settled again.</summary>
     public bool TryLoseSentinel(Host sentinel) => (_forgetfulSentinel ??= sentinel) == sentinel;
 
-    /// <summary>Records that nodes are being removed permanently. The sentinels can account for the losses so far, but not for those that an ongoing fault will still cause.</summary>
+    /// <summary>
+    /// Records that nodes are being removed permanently. The sentinels can account for the losses so far, but not for those that an ongoing fault will still
+    /// cause.
+    /// </summary>
     public void NoteRemoval() => MayNeedOperator |= _suspectUntilMs.Any(suspect => suspect.Value > _world.Queue.NowMs && LacksMember(suspect.Key));
 
     /// <summary>The cluster has come to rest, with an operator's help if it needed any.</summary>
@@ -80,23 +86,28 @@ internal sealed class LossBudget
     }
 
     private bool HasSuspectPeer(Host node) =>
-        _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node) || AwaitsMember(node) || IsLending(MembersAround(node));
+        _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node) || AwaitsMember(node)
+            || IsLending(MembersAround(node));
 
     /// <summary>A shard that has lent a replica for a repair of the zones needs all its other members.</summary>
-    private bool IsLending(IReadOnlyList<string> members) => _world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 } && members.Count == _world.Options.NodesPerShard - 1;
+    private bool IsLending(IReadOnlyList<string> members) =>
+        _world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 } && members.Count == _world.Options.NodesPerShard - 1;
 
     /// <summary>Whether another node of a declared shard has never been admitted to the quorum. It counts no more than one that has lost its files.</summary>
     private bool AwaitsMember(Host node) =>
-        _world.Options.Layout == Layout.DeclaredShards && _world.DataHosts.Any(other => other != node && other.Plan.Shard == node.Plan.Shard && !_admitted.Contains(other));
+        _world.Options.Layout == Layout.DeclaredShards
+            && _world.DataHosts.Any(other => other != node && other.Plan.Shard == node.Plan.Shard && !_admitted.Contains(other));
 
     /// <summary>Whether a node's quorum still includes a member that was removed, or that has lost its files and waits for its shard assignment.</summary>
     private bool LacksMember(Host node) =>
         _world.Options.Layout == Layout.FoundShards && MembersAround(node) is var members
-        && _world.Hosts.Any(other => other != node && members.Contains(other.Plan.DataAddress) && (!other.IsWanted || !_members.GetValueOrDefault(other, []).Contains(node.Plan.DataAddress)));
+        && _world.Hosts.Any(other => other != node && members.Contains(other.Plan.DataAddress)
+        && (!other.IsWanted || !_members.GetValueOrDefault(other, []).Contains(node.Plan.DataAddress)));
 
     /// <summary>A node that was killed during its removal keeps its shard assignment, but has not reported it since. So its peers are asked.</summary>
     private IReadOnlyList<string> MembersAround(Host node) =>
-        _members.GetValueOrDefault(node) ?? _world.Hosts.Select(peer => _members.GetValueOrDefault(peer, [])).FirstOrDefault(members => members.Contains(node.Plan.DataAddress), []);
+        _members.GetValueOrDefault(node)
+            ?? _world.Hosts.Select(peer => _members.GetValueOrDefault(peer, [])).FirstOrDefault(members => members.Contains(node.Plan.DataAddress), []);
 
     private void Suspect(Host node, long durationMs)
     {
@@ -104,7 +115,9 @@ internal sealed class LossBudget
         _suspectUntilMs[node] = Math.Max(_suspectUntilMs.GetValueOrDefault(node), _world.Queue.NowMs + durationMs);
     }
 
-    /// <summary>Without an append-only file, the end of a process is a loss. After a full resynchronisation a node has none until it has written a new base.</summary>
+    /// <summary>
+    /// Without an append-only file, the end of a process is a loss. After a full resynchronisation a node has none until it has written a new base.
+    /// </summary>
     private void OnEnded(Host host)
     {
         if (!host.HasData || !_world.Options.HasQuorum)
@@ -142,7 +155,8 @@ internal sealed class LossBudget
             _admitted.Add(node);
         }
 
-        if (_suspectUntilMs.TryGetValue(node, out var untilMs) && info.AskedAtMs > untilMs && info is { IsAtWork: true, Quorum: { IsWhole: true, Epoch: > 0 } } && info["quorum_problem"] == "")
+        if (_suspectUntilMs.TryGetValue(node, out var untilMs) && info.AskedAtMs > untilMs && info is { IsAtWork: true, Quorum: { IsWhole: true, Epoch: > 0 } }
+            && info["quorum_problem"] == "")
         {
             _suspectUntilMs.Remove(node);
         }

@@ -8,7 +8,8 @@ internal static class NetworkFaults
 {
     public static readonly Fault[] All =
     [
-        new("isolate", (scene, host) => Cut(scene, [host.Address], [.. AddressesOf(scene.World.Hosts), .. scene.Random.Chance(0.3) ? [ClusterWorld.ClientHost] : (string[])[]])),
+        new("isolate", (scene, host) => Cut(
+            scene, [host.Address], [.. AddressesOf(scene.World.Hosts), .. scene.Random.Chance(0.3) ? [ClusterWorld.ClientHost] : (string[])[]])),
         new("split", (scene, host) => Split(scene, host, scene.World.Hosts.Where(_ => scene.Random.Chance(0.35)))),
         new("cut-from-peers", (scene, host) => Cut(scene, [host.Address], AddressesOf(scene.GroupOf(host)))),
         new("cut-from-sentinels", (scene, host) => Cut(scene, [host.Address], AddressesOf(scene.World.SentinelHosts))),
@@ -33,7 +34,8 @@ internal static class NetworkFaults
     {
         var others = AddressesOf(scene.Random.Chance(0.5) ? scene.World.Hosts : scene.World.SentinelHosts);
         Block(scene, [host.Address], others, port: null, PacketFate.Rejected, (true, true));
-        foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == host.Address && end.Peer.Host != host.Address && others.Contains(end.Peer.Host)).ToList())
+        foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == host.Address && end.Peer.Host != host.Address
+            && others.Contains(end.Peer.Host)).ToList())
         {
             end.Reset();
             end.Peer.Reset();
@@ -61,7 +63,8 @@ internal static class NetworkFaults
             .. pairs.Where(_ => blocksOut).Select(pair => new FirewallRule(pair.From, pair.To, port, effect)),
             .. pairs.Where(_ => blocksIn).Select(pair => new FirewallRule(pair.To, pair.From, port, effect)),
         ];
-        var text = $"{string.Join(' ', one)} {(blocksIn ? "<" : "")}-{(blocksOut ? ">" : "")} {string.Join(' ', other)}{(port is null ? "" : $", port {port}")}";
+        var text =
+            $"{string.Join(' ', one)} {(blocksIn ? "<" : "")}-{(blocksOut ? ">" : "")} {string.Join(' ', other)}{(port is null ? "" : $", port {port}")}";
         scene.World.Trace.Note("network", $"{effect}: {text}");
         scene.World.Fabric.Add(rules);
         scene.RepairAfter(scene.DrawDurationMs(), () =>
@@ -84,7 +87,10 @@ internal static class NetworkFaults
 
     private static void Stall(FaultContext scene, TcpEnd end) => end.Stall(1000 * Math.Min(scene.DrawDurationMs(), 5_000));
 
-    /// <summary>The stream or its acknowledgements stall for some seconds at all replicas of a master. Held replies time out, but the master mostly stays, and with it their writes.</summary>
+    /// <summary>
+    /// The stream or its acknowledgements stall for some seconds at all replicas of a master. Held replies time out, but the master mostly stays, and with it
+    /// their writes.
+    /// </summary>
     private static bool StallReplication(FaultContext scene, Host host)
     {
         var shard = scene.GroupOf(host);
@@ -94,7 +100,8 @@ internal static class NetworkFaults
         }
 
         var (addresses, durationUs, stallsStream) = (AddressesOf(shard), 1000 * scene.Random.Between(500, 4_500), scene.Random.Chance(0.5));
-        foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == master.Address && end.Port == Topology.DataPort && addresses.Contains(end.Peer.Host)))
+        foreach (var end in scene.World.Fabric.OpenEnds.Where(
+            end => end.Host == master.Address && end.Port == Topology.DataPort && addresses.Contains(end.Peer.Host)))
         {
             (stallsStream ? end : end.Peer).Stall(durationUs);
         }
@@ -105,7 +112,12 @@ internal static class NetworkFaults
     private static bool Storm(FaultContext scene)
     {
         var usual = scene.World.Options.Weather;
-        scene.World.Fabric.Weather = usual with { DelayMaxUs = scene.Random.Pick(20_000, 100_000), SpikeChance = scene.Random.Pick(0.02, 0.2), SpikeMaxUs = scene.Random.Pick(200_000, 1_000_000) };
+        scene.World.Fabric.Weather = usual with
+        {
+            DelayMaxUs = scene.Random.Pick(20_000, 100_000),
+            SpikeChance = scene.Random.Pick(0.02, 0.2),
+            SpikeMaxUs = scene.Random.Pick(200_000, 1_000_000),
+        };
         scene.RepairAfter(scene.DrawDurationMs(), () => scene.World.Fabric.Weather = usual);
         return true;
     }

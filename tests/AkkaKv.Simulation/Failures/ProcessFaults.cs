@@ -21,11 +21,14 @@ internal static class ProcessFaults
         new("date-jump", JumpDate) { Fits = options => options.DateErrorMaxMs > 0 },
     ];
 
-    private static bool ForEach(IEnumerable<Host> hosts, FaultContext scene, Func<FaultContext, Host, bool> fault) => hosts.Count(host => fault(scene, host)) > 0;
+    private static bool ForEach(IEnumerable<Host> hosts, FaultContext scene, Func<FaultContext, Host, bool> fault) =>
+        hosts.Count(host => fault(scene, host)) > 0;
 
-    private static bool MayKill(FaultContext scene, Host host) => host.Process is not null && (scene.World.Options.AppendFsync is not null || scene.Budget.TrySpend(host));
+    private static bool MayKill(FaultContext scene, Host host) =>
+        host.Process is not null && (scene.World.Options.AppendFsync is not null || scene.Budget.TrySpend(host));
 
-    private static bool MayCutPower(FaultContext scene, Host host) => host.Process is not null && (scene.World.Options.AppendFsync == "always" || scene.Budget.TrySpend(host));
+    private static bool MayCutPower(FaultContext scene, Host host) =>
+        host.Process is not null && (scene.World.Options.AppendFsync == "always" || scene.Budget.TrySpend(host));
 
     private static bool Kill(FaultContext scene, Host host)
     {
@@ -56,7 +59,8 @@ internal static class ProcessFaults
     {
         var isArmed = true;
         scene.RepairAfter(scene.DrawDurationMs(), () => isArmed = false);
-        host.Disk.CrashAfter((int)scene.Random.Between(1, scene.Random.Pick(4, 30)), () => _ = isArmed && (scene.Random.Chance(0.5) ? CutPower(scene, host) : Kill(scene, host)));
+        host.Disk.CrashAfter((int)scene.Random.Between(1, scene.Random.Pick(4, 30)),
+            () => _ = isArmed && (scene.Random.Chance(0.5) ? CutPower(scene, host) : Kill(scene, host)));
         return true;
     }
 

@@ -3,7 +3,9 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>A replica is away while more is written than the backlog holds, so it needs a full resynchronisation. The workloads alone seldom write that much.</summary>
+/// <summary>
+/// A replica is away while more is written than the backlog holds, so it needs a full resynchronisation. The workloads alone seldom write that much.
+/// </summary>
 internal static class ReplicaLag
 {
     public static readonly Fault[] All = [new("fall-behind", FallBehind)];
@@ -17,7 +19,8 @@ internal static class ReplicaLag
     private static bool FallBehind(FaultContext scene, Host replica)
     {
         var world = scene.World;
-        if (world.Monitoring.InfoOf(replica) is not { IsMaster: false } info || world.Monitoring.Masters.FirstOrDefault(host => host.Address == info.MasterHost) is not { } master)
+        if (world.Monitoring.InfoOf(replica) is not { IsMaster: false } info
+            || world.Monitoring.Masters.FirstOrDefault(host => host.Address == info.MasterHost) is not { } master)
         {
             return false;
         }
@@ -25,7 +28,8 @@ internal static class ReplicaLag
         List<FirewallRule> rules = [new FirewallRule(replica.Address, master.Address, Topology.DataPort, PacketFate.Rejected)];
         world.Fabric.Add(rules);
         scene.RepairAfter(AbsenceMs, () => world.Fabric.Remove(rules));
-        foreach (var end in world.Fabric.OpenEnds.Where(end => end.Host == replica.Address && end.Peer.Host == master.Address && end.Peer.Port == Topology.DataPort).ToList())
+        foreach (var end in world.Fabric.OpenEnds.Where(end => end.Host == replica.Address && end.Peer.Host == master.Address
+            && end.Peer.Port == Topology.DataPort).ToList())
         {
             end.Reset();
             end.Peer.Reset();
@@ -43,7 +47,8 @@ internal static class ReplicaLag
     }
 
     /// <summary>Looks for a key in the master's slots, and gives it a large value that expires at once.</summary>
-    private static void WriteBulk(ClusterWorld world, Host master, int attempt) => world.Cli.Ask(master, Topology.DataPort, ["EXISTS", $"bulk:{attempt}"], reply =>
+    private static void WriteBulk(ClusterWorld world, Host master, int attempt) =>
+        world.Cli.Ask(master, Topology.DataPort, ["EXISTS", $"bulk:{attempt}"], reply =>
     {
         if (reply is { IsError: false })
         {

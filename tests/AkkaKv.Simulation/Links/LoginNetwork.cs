@@ -6,7 +6,9 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Links;
 
-/// <summary>Logs in on each connection as client libraries do: nothing else is sent until AUTH has succeeded, and a failed AUTH counts as a failed connect.</summary>
+/// <summary>
+/// Logs in on each connection as client libraries do: nothing else is sent until AUTH has succeeded, and a failed AUTH counts as a failed connect.
+/// </summary>
 internal sealed class LoginNetwork(IClientNetwork network, Func<string?> getPassword) : IClientNetwork
 {
     public IClientSocket Connect(string host, int port, Action<byte[]> received, Action<bool> closed) =>

@@ -53,7 +53,8 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
 
     public void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes) => Sent?.Invoke(end, bytes);
 
-    public long DrawDelayUs() => random.Between(Weather.DelayMinUs, Weather.DelayMaxUs) + (random.Chance(Weather.SpikeChance) ? random.Between(0, Weather.SpikeMaxUs) : 0);
+    public long DrawDelayUs() =>
+        random.Between(Weather.DelayMinUs, Weather.DelayMaxUs) + (random.Chance(Weather.SpikeChance) ? random.Between(0, Weather.SpikeMaxUs) : 0);
 
     public PacketFate Check(string from, string to, int port)
     {

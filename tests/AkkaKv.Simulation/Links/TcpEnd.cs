@@ -93,7 +93,9 @@ internal sealed class TcpEnd
         return count;
     }
 
-    /// <summary>Called when the owner closes the socket or is killed. The kernel still sends the pending bytes, and then an empty segment, which ends the stream.</summary>
+    /// <summary>
+    /// Called when the owner closes the socket or is killed. The kernel still sends the pending bytes, and then an empty segment, which ends the stream.
+    /// </summary>
     public void Close()
     {
         if (IsClosed)
@@ -161,7 +163,8 @@ internal sealed class TcpEnd
     {
         if (_keepaliveUs > 0 && Peer._hasVanished && !IsClosed)
         {
-            _fabric.Queue.After(_keepaliveUs, () => _fabric.Queue.After(_fabric.Check(Host, Peer.Host, _servicePort) == PacketFate.Open ? 0 : _keepaliveUs, Reset));
+            _fabric.Queue.After(
+                _keepaliveUs, () => _fabric.Queue.After(_fabric.Check(Host, Peer.Host, _servicePort) == PacketFate.Open ? 0 : _keepaliveUs, Reset));
         }
     }
 

@@ -29,7 +29,8 @@ internal sealed class HandoverChecker
     {
         if (!_moves.TryGetValue(move, out var progress))
         {
-            _moves[move] = progress = new HandoverProgress(move.Target, [.. _world.Hosts.Where(host => host.HasData && host.Plan.Shard == move.Target?.Plan.Shard).Select(host => (host, host.Process))]);
+            _moves[move] = progress = new HandoverProgress(
+                move.Target, [.. _world.Hosts.Where(host => host.HasData && host.Plan.Shard == move.Target?.Plan.Shard).Select(host => (host, host.Process))]);
         }
 
         progress.IsExempt |= !move.HasTargetReplica || move.Target != progress.Target;

@@ -25,6 +25,7 @@ internal sealed record ListedNode(string Id, string Address, string[] Flags, str
     /// <summary>Reads words such as <c>7</c> and <c>10-20</c>.</summary>
     public static List<SlotRange> ReadRanges(IEnumerable<string> words) =>
     [
-        .. words.Select(word => Array.ConvertAll(word.Split('-'), number => int.Parse(number, CultureInfo.InvariantCulture))).Select(bounds => new SlotRange(bounds[0], bounds[^1])),
+        .. words.Select(word => Array.ConvertAll(word.Split('-'), number => int.Parse(number, CultureInfo.InvariantCulture)))
+            .Select(bounds => new SlotRange(bounds[0], bounds[^1])),
     ];
 }

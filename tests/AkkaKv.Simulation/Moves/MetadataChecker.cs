@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Checks that a moved key keeps its encoding and its idle time. Replication keeps neither, so the reference engine cannot predict them. Instead, keys that no client reads are inspected before and after each move.</summary>
+/// <summary>
+/// Checks that a moved key keeps its encoding and its idle time. Replication keeps neither, so the reference engine cannot predict them. Instead, keys that no
+/// client reads are inspected before and after each move.
+/// </summary>
 internal sealed class MetadataChecker
 {
     /// <summary>Its keys are written before the first fault, and never removed.</summary>
@@ -33,7 +36,8 @@ internal sealed class MetadataChecker
         }
 
         var link = world.Cli.Connect(world.Hosts.First(host => host.HasRouter), Topology.RouterPort);
-        link.Send([.. Keys.SelectMany(key => new string[][] { ["HSET", key, "field", new string('x', 100)], ["HSET", key, "field", "short"] })], TimeoutMs, (_, _) => link.Close());
+        link.Send([.. Keys.SelectMany(key => new string[][] { ["HSET", key, "field", new string('x', 100)], ["HSET", key, "field", "short"] })], TimeoutMs,
+            (_, _) => link.Close());
         world.Moves.Entered += new MetadataChecker(world).OnEntered;
     }
 
@@ -43,7 +47,8 @@ internal sealed class MetadataChecker
         {
             Look(before.Target, before.Key, after => Compare(move, before, after));
         }
-        else if (move is { State: WatchedMove.Following, Target: { } target } && Array.Find(Keys, key => move.Has(KeySlot.Of(Encoding.ASCII.GetBytes(key)))) is { } key)
+        else if (move is { State: WatchedMove.Following, Target: { } target }
+            && Array.Find(Keys, key => move.Has(KeySlot.Of(Encoding.ASCII.GetBytes(key)))) is { } key)
         {
             Look(target, key, atTarget => Look(move.Source, key, atSource =>
             {
@@ -67,7 +72,8 @@ internal sealed class MetadataChecker
         var atSource = before.AtSource;
         if (after.Idle.Integer < atSource.Idle.Integer - IdleToleranceSeconds || after.Encoding.Text != atSource.Encoding.Text)
         {
-            _world.Fail("metadata", $"{before.Key} was a {atSource.Encoding} and idle for {atSource.Idle} s; after {move} it is a {after.Encoding} and idle for {after.Idle} s");
+            _world.Fail("metadata",
+                $"{before.Key} was a {atSource.Encoding} and idle for {atSource.Idle} s; after {move} it is a {after.Encoding} and idle for {after.Idle} s");
         }
     }
 

@@ -41,7 +41,8 @@ internal sealed class MoveChecker
         var pending = _world.Moves.Active.ToList();
         if (!_world.RunUntil(() => !_world.Moves.Active.Intersect(pending).Any(), EndMaxMs))
         {
-            throw new InvariantViolation("moves", $"{_world.Moves.Active.Intersect(pending).First()} has neither succeeded nor failed {EndMaxMs} ms after the cluster came to rest");
+            throw new InvariantViolation(
+                "moves", $"{_world.Moves.Active.Intersect(pending).First()} has neither succeeded nor failed {EndMaxMs} ms after the cluster came to rest");
         }
 
         _repairs.ForEach(repair => repair());

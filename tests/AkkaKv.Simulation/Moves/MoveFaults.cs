@@ -4,14 +4,27 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Faults aimed at slot moves. A move of a few keys is over in milliseconds, so faults at random times miss it. These prolong a move, or strike when it enters a state.</summary>
+/// <summary>
+/// Faults aimed at slot moves. A move of a few keys is over in milliseconds, so faults at random times miss it. These prolong a move, or strike when it enters
+/// a state.
+/// </summary>
 internal static class MoveFaults
 {
     public static readonly Fault[] All =
     [
         new("slow-moves", SlowDown) { Fits = options => options.HasShards, ChanceMin = 0.6, LastsAllRound = true },
-        new("cuts-during-moves", (scene, _) => DuringMoves(scene, CutChance, Cut)) { Fits = options => options.HasShards, ChanceMin = 0.4, LastsAllRound = true },
-        new("failovers-during-moves", (scene, _) => DuringMoves(scene, FailoverChance, FailOver)) { Fits = options => options.HasShards, ChanceMin = 0.4, LastsAllRound = true },
+        new("cuts-during-moves", (scene, _) => DuringMoves(scene, CutChance, Cut))
+        {
+            Fits = options => options.HasShards,
+            ChanceMin = 0.4,
+            LastsAllRound = true,
+        },
+        new("failovers-during-moves", (scene, _) => DuringMoves(scene, FailoverChance, FailOver))
+        {
+            Fits = options => options.HasShards,
+            ChanceMin = 0.4,
+            LastsAllRound = true,
+        },
     ];
 
     /// <summary>Connections between masters are far slower than all others, as between regions.</summary>

@@ -7,7 +7,9 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Checks the manual's promises about a move's memory: the source buffers a bounded amount of writes, and copies nothing to a target that is full.</summary>
+/// <summary>
+/// Checks the manual's promises about a move's memory: the source buffers a bounded amount of writes, and copies nothing to a target that is full.
+/// </summary>
 internal sealed class MoveMemoryChecker(ClusterWorld world)
 {
     /// <summary>The reported bytes include a piece of the copy, with values of up to 10 MB, and the writes since the source last looked.</summary>
@@ -31,7 +33,8 @@ internal sealed class MoveMemoryChecker(ClusterWorld world)
     private static bool IsFull(NodeInfo info)
     {
         long Number(string field) => long.Parse(info[field], CultureInfo.InvariantCulture);
-        return info["maxmemory_policy"] == "noeviction" && Number("maxmemory") is > 0 and var limit && Number("used_memory") - Number("mem_not_counted_for_evict") >= limit;
+        return info["maxmemory_policy"] == "noeviction" && Number("maxmemory") is > 0 and var limit
+            && Number("used_memory") - Number("mem_not_counted_for_evict") >= limit;
     }
 
     /// <summary>Faults set <c>maxmemory</c> only to a few megabytes, where the bound is at its floor.</summary>

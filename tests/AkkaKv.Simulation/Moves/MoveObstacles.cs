@@ -31,7 +31,8 @@ internal static class MoveObstacles
     public static List<FirewallRule> Block(ClusterWorld world, IReadOnlyList<Host> one, IReadOnlyList<Host> other, int port, PacketFate effect)
     {
         world.Trace.Note("network", $"{effect}: {string.Join(' ', one)} <-> {string.Join(' ', other.Except(one))}, port {port}");
-        List<FirewallRule> rules = [.. one.SelectMany(near => other.Except(one).SelectMany(far => new FirewallRule[] { new(near.Address, far.Address, port, effect), new(far.Address, near.Address, port, effect) }))];
+        List<FirewallRule> rules = [.. one.SelectMany(near => other.Except(one)
+            .SelectMany(far => new FirewallRule[] { new(near.Address, far.Address, port, effect), new(far.Address, near.Address, port, effect) }))];
         world.Fabric.Add(rules);
         return rules;
     }
@@ -56,7 +57,8 @@ internal static class MoveObstacles
 
     /// <summary>Masters run short of memory at some time, and targets when an import is about to fill it.</summary>
     private static bool LimitMemory(FaultContext scene) =>
-        ForAWhile(scene, LimitMemory) && MoveFaults.DuringMoves(scene, state => state == WatchedMove.Connecting ? 0.4 : 0, (_, _, target) => LimitMemory(scene, target));
+        ForAWhile(scene, LimitMemory)
+            && MoveFaults.DuringMoves(scene, state => state == WatchedMove.Connecting ? 0.4 : 0, (_, _, target) => LimitMemory(scene, target));
 
     private static void LimitMemory(FaultContext scene, Host master)
     {
@@ -109,7 +111,8 @@ internal static class MoveObstacles
         scene.Later(scene.Random.Between(0, 8_000), () =>
         {
             var nodes = world.Hosts.Where(host => host.HasData).ToList();
-            var rules = Block(world, nodes.FindAll(node => node.Plan.Shard == 0), nodes, Topology.DataPort, scene.Random.Pick(PacketFate.Rejected, PacketFate.Dropped));
+            var rules = Block(
+                world, nodes.FindAll(node => node.Plan.Shard == 0), nodes, Topology.DataPort, scene.Random.Pick(PacketFate.Rejected, PacketFate.Dropped));
             world.MoveChecker.RepairAfterMoves(() => Open(world, rules));
         });
         return true;

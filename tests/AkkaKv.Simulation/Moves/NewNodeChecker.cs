@@ -4,8 +4,8 @@ using AkkaKv.Simulation.Workloads;
 namespace AkkaKv.Simulation.Moves;
 
 /// <summary>
-/// A new shard serves no client before it has the cluster's users. An operator creates a user through a router, and a client tries each new node from its start.
-/// Users are kept in memory, so the cluster is known to have this one only until a data node ends.
+/// A new shard serves no client before it has the cluster's users. An operator creates a user through a router, and a client tries each new node from its
+/// start. Users are kept in memory, so the cluster is known to have this one only until a data node ends.
 /// </summary>
 internal sealed class NewNodeChecker
 {
@@ -82,12 +82,17 @@ internal sealed class NewNodeChecker
         }
     }
 
-    /// <summary>PUBLISH is a command that a node without slots can serve. A replica is exempt: after a while it assumes that its master's stream has brought all settings.</summary>
-    private void Probe(Host node, ClientLink link, int ends, int probesLeft) => link.Send([["ROLE"], ["PUBLISH", "news", "hello"], ["ACL", "GETUSER", User]], TimeoutMs, (replies, _) =>
+    /// <summary>
+    /// PUBLISH is a command that a node without slots can serve. A replica is exempt: after a while it assumes that its master's stream has brought all
+    /// settings.
+    /// </summary>
+    private void Probe(Host node, ClientLink link, int ends, int probesLeft) =>
+        link.Send([["ROLE"], ["PUBLISH", "news", "hello"], ["ACL", "GETUSER", User]], TimeoutMs, (replies, _) =>
     {
         if (replies is [{ Items: [{ Text: "master" }, ..] }, { IsError: false }, { IsNull: true }] && _ends == ends)
         {
-            _world.Fail("users", $"the new node {node} has served PUBLISH, but does not have the user '{User}', which all other data nodes had before it started");
+            _world.Fail(
+                "users", $"the new node {node} has served PUBLISH, but does not have the user '{User}', which all other data nodes had before it started");
         }
 
         if (replies[^1] is not { Items.Count: > 0 } && probesLeft > 0)

@@ -114,7 +114,8 @@ internal sealed class SlotMoveMonitor
         var (before, targetId) = (move.State, Field(report, "target_node").Text);
         (move.State, move.Message, move.KeysSent) = (Field(report, "state").Text, Field(report, "message").Text, Field(report, "keys_sent").Integer);
         move.BytesLeft = Field(report, "remaining_repl_size").Integer;
-        (move.Target, move.HasTargetReplica, move.AskedAtMs) = (_hostsById.GetValueOrDefault(targetId), nodes.Exists(node => node.MasterId == targetId && !node.IsDown), askedAtMs);
+        (move.Target, move.HasTargetReplica, move.AskedAtMs) = (_hostsById.GetValueOrDefault(targetId),
+            nodes.Exists(node => node.MasterId == targetId && !node.IsDown), askedAtMs);
         if (move.IsOver)
         {
             _active.Remove(move);

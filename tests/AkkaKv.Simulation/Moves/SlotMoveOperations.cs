@@ -4,7 +4,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>The commands by which an operator moves slots. They go to whichever node says that it is a master, so also to one that has been replaced or has lost its data.</summary>
+/// <summary>
+/// The commands by which an operator moves slots. They go to whichever node says that it is a master, so also to one that has been replaced or has lost its
+/// data.
+/// </summary>
 internal static class SlotMoveOperations
 {
     private const long ToolTimeoutMs = 10_000;
@@ -37,7 +40,8 @@ internal static class SlotMoveOperations
 
         void Next() => scene.Later(scene.Random.Between(200, 900), () =>
         {
-            var troubled = world.DataHosts.Where(node => world.Monitoring.InfoOf(node) is { IsMaster: true, IsAtWork: false } && world.Moves.Active.All(move => move.Source != node));
+            var troubled = world.DataHosts.Where(
+                node => world.Monitoring.InfoOf(node) is { IsMaster: true, IsAtWork: false } && world.Moves.Active.All(move => move.Source != node));
             if (scene.Pick(troubled) is { } source)
             {
                 Move(scene, source);
@@ -85,13 +89,15 @@ internal static class SlotMoveOperations
     {
         world.Trace.Note("operator", $"reshards slot {slot} of {source}");
         var link = world.Cli.Connect(source, Topology.DataPort);
-        string[][] commands = [["CLUSTER", "SETSLOT", $"{slot}", "MIGRATING", targetId], ["CLUSTER", "SETSLOT", $"{slot}", "NODE", targetId], ["CLUSTER", "GETSLOTMIGRATIONS"]];
+        string[][] commands = [["CLUSTER", "SETSLOT", $"{slot}", "MIGRATING", targetId], ["CLUSTER", "SETSLOT", $"{slot}", "NODE", targetId],
+            ["CLUSTER", "GETSLOTMIGRATIONS"]];
         link.Send(commands, ToolTimeoutMs, (replies, _) =>
         {
             link.Close();
 
             // A move that reconnects after it has copied keys reports a message.
-            if (replies is [{ IsError: false }, { IsError: false }, { Items: [var newest, ..] }] && SlotMoveMonitor.Field(newest, "slot_ranges").Text == $"{slot}-{slot}"
+            if (replies is [{ IsError: false }, { IsError: false }, { Items: [var newest, ..] }]
+                && SlotMoveMonitor.Field(newest, "slot_ranges").Text == $"{slot}-{slot}"
                 && SlotMoveMonitor.Field(newest, "state").Text == WatchedMove.Connecting && SlotMoveMonitor.Field(newest, "message").Text == "")
             {
                 world.MoveChecker.NoteAcceptedUnchecked(SlotMoveMonitor.Field(newest, "name").Text);

@@ -29,7 +29,8 @@ internal static partial class StrayKeyChecker
         world.Count("restores with stray keys");
         if (!isLogged)
         {
-            throw new InvariantViolation("stray keys", $"the backup has {stray.Count} keys of other shards' slots, such as {stray[0]}, but no node that loaded it has logged that");
+            throw new InvariantViolation(
+                "stray keys", $"the backup has {stray.Count} keys of other shards' slots, such as {stray[0]}, but no node that loaded it has logged that");
         }
 
         void OnLogged(Host host, string line) => isLogged |= shard.Contains(host) && line.Contains("keys of slots that", StringComparison.Ordinal);

@@ -6,7 +6,8 @@ namespace AkkaKv.Simulation.Moves;
 /// <summary>A move of slots, as CLUSTER GETSLOTMIGRATIONS at its source has shown it last.</summary>
 internal sealed class WatchedMove(string id, Host source, IReadOnlyList<SlotRange> slots)
 {
-    public const string Connecting = "connecting", Copying = "snapshotting", Following = "replicating", Paused = "failover-paused", Deciding = "failover-granted";
+    public const string Connecting = "connecting", Copying = "snapshotting", Following = "replicating", Paused = "failover-paused",
+        Deciding = "failover-granted";
     public const string Cancelling = "cancelling", Cancelled = "cancelled", Failed = "failed", Succeeded = "success";
 
     public string Id => id;

@@ -8,8 +8,8 @@ using AkkaKv.Simulation.Clusters;
 namespace AkkaKv.Simulation.Operators;
 
 /// <summary>
-/// Without <c>appendfsync always</c>, a loss of power can leave a hole before the last block of an increment, which a node cannot tell from damage. Without a quorum it then exits, and the
-/// manual tells the operator to truncate the increment at the offset that the node names.
+/// Without <c>appendfsync always</c>, a loss of power can leave a hole before the last block of an increment, which a node cannot tell from damage. Without a
+/// quorum it then exits, and the manual tells the operator to truncate the increment at the offset that the node names.
 /// </summary>
 internal static partial class AofIncrementRepair
 {
@@ -54,7 +54,8 @@ internal static partial class AofIncrementRepair
     {
         var directory = Path.GetDirectoryName(path)!;
         var manifest = AofManifest.Parse(disk.ReadAllBytes(Path.Combine(directory, "appendonly.aof.manifest")));
-        return manifest.Increments.Select(increment => Path.Combine(directory, increment.Name)).LastOrDefault(increment => disk.GetLength(increment) > 0) == path;
+        return manifest.Increments.Select(increment => Path.Combine(directory, increment.Name))
+            .LastOrDefault(increment => disk.GetLength(increment) > 0) == path;
     }
 
     [GeneratedRegex(@"(?<path>/\S+\.incr\.aof): .*? at offset (?<offset>\d+)")]

@@ -32,10 +32,14 @@ internal sealed class BackupRestore
         bool? isSaved = null;
         world.Cli.Order(master, ["SAVE"], reply => isSaved = reply is { IsError: false });
         world.RunUntil(() => isSaved is not null, StepMaxMs);
-        return isSaved == true ? new BackupRestore(world, world.Monitoring.ShardOf(master), master.Disk.Mount().ReadAllBytes(PathOf(master, "dump.rdb"))) : null;
+        return isSaved == true
+            ? new BackupRestore(world, world.Monitoring.ShardOf(master), master.Disk.Mount().ReadAllBytes(PathOf(master, "dump.rdb")))
+            : null;
     }
 
-    /// <summary>Simulates a mistake: the operator restores one node as if it had no quorum, and keeps its <c>quorum.json</c>. The shard must keep its current data.</summary>
+    /// <summary>
+    /// Simulates a mistake: the operator restores one node as if it had no quorum, and keeps its <c>quorum.json</c>. The shard must keep its current data.
+    /// </summary>
     public static bool RestoreOneNode(FaultContext scene, Host node)
     {
         const int StopTriesMax = 30;
@@ -62,7 +66,10 @@ internal sealed class BackupRestore
         return true;
     }
 
-    /// <summary>A node that went on while it could not write <c>quorum.json</c> may take its own files for a backup after a crash. The operator then does what its log says.</summary>
+    /// <summary>
+    /// A node that went on while it could not write <c>quorum.json</c> may take its own files for a backup after a crash. The operator then does what its log
+    /// says.
+    /// </summary>
     public static void WatchStaleRecords(ClusterWorld world)
     {
         HashSet<Host> stale = [];

@@ -7,8 +7,8 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Operators;
 
 /// <summary>
-/// An operator takes one replica back to a copy of its disk and, against the manual, keeps <c>quorum.json</c>. Nothing else fails meanwhile, so no write may be lost,
-/// and the master must warn that the member has returned with less than it had confirmed.
+/// An operator takes one replica back to a copy of its disk and, against the manual, keeps <c>quorum.json</c>. Nothing else fails meanwhile, so no write may be
+/// lost, and the master must warn that the member has returned with less than it had confirmed.
 /// </summary>
 internal sealed partial class CarelessRollback(ClusterWorld world, Host master, Host replica)
 {
@@ -30,7 +30,8 @@ internal sealed partial class CarelessRollback(ClusterWorld world, Host master, 
         }
 
         var members = world.DataHosts.Where(node => quorum.Members.Contains(node.Plan.DataAddress)).ToList();
-        if (members.Count == quorum.Members.Count && scene.Pick(members.Where(node => node != master && !node.HasSentinel)) is { } replica && scene.Budget.TrySpend(replica))
+        if (members.Count == quorum.Members.Count && scene.Pick(members.Where(node => node != master && !node.HasSentinel)) is { } replica
+            && scene.Budget.TrySpend(replica))
         {
             new CarelessRollback(world, master, replica).Run(scene.Random.Between(500, 3_000));
         }
@@ -67,11 +68,13 @@ internal sealed partial class CarelessRollback(ClusterWorld world, Host master, 
         // A master remembers what was confirmed only within its term.
         if (hasReturned && TermOf(world.Monitoring.InfoOf(master)) == term && _vouchedOffset < confirmed && !_isWarned)
         {
-            throw new InvariantViolation("advice", $"{replica} had confirmed offset {confirmed} and has returned with {_vouchedOffset}, but {master} has logged no warning");
+            throw new InvariantViolation(
+                "advice", $"{replica} had confirmed offset {confirmed} and has returned with {_vouchedOffset}, but {master} has logged no warning");
         }
     }
 
-    private static string? TermOf(NodeInfo? info) => info is { IsMaster: true, Quorum: { } quorum } ? $"{quorum.Epoch} {string.Join(' ', quorum.Members)}" : null;
+    private static string? TermOf(NodeInfo? info) =>
+        info is { IsMaster: true, Quorum: { } quorum } ? $"{quorum.Epoch} {string.Join(' ', quorum.Members)}" : null;
 
     private long? ConfirmedOffsetIn(NodeInfo info) =>
         Regex.Match(info.ToString(), $@"ip={Regex.Escape(replica.Address)},\S*state=online,offset=(\d+)") is { Success: true } listed

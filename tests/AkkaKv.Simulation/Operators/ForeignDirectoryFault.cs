@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>Simulates a mistake: for a while a data node runs with the directory of another cluster, which was restored from copies of this one and has its own id. The node must get no orders, no lease and no data. It has the same keys and configuration, so only the id distinguishes it from the member whose address it has.</summary>
+/// <summary>
+/// Simulates a mistake: for a while a data node runs with the directory of another cluster, which was restored from copies of this one and has its own id. The
+/// node must get no orders, no lease and no data. It has the same keys and configuration, so only the id distinguishes it from the member whose address it has.
+/// </summary>
 internal sealed class ForeignDirectoryFault
 {
     public static readonly Fault[] All = [new("foreign-directory", Begin) { Fits = options => options is { HasQuorum: true, AppendFsync: not null } }];
@@ -22,7 +25,8 @@ internal sealed class ForeignDirectoryFault
     private string? _firstMaster;
     private bool _isOver;
 
-    private ForeignDirectoryFault(ClusterWorld world, Host node, string ownId, string foreignId) => (_world, _node, _ownId, _foreignId) = (world, node, ownId, foreignId);
+    private ForeignDirectoryFault(ClusterWorld world, Host node, string ownId, string foreignId) =>
+        (_world, _node, _ownId, _foreignId) = (world, node, ownId, foreignId);
 
     /// <summary>Rewrites the cluster id in the directory of a node that does not run. False if it has another one.</summary>
     public static bool ChangeId(Host host, string from, string to)
@@ -32,7 +36,8 @@ internal sealed class ForeignDirectoryFault
             return false;
         }
 
-        var file = new DiskSnapshot.SavedFile(PathOf(host), (record with { ClusterId = to }).Encode(), UnixFileMode.UserRead | UnixFileMode.UserWrite, host.Disk.UtcNow);
+        var file = new DiskSnapshot.SavedFile(
+            PathOf(host), (record with { ClusterId = to }).Encode(), UnixFileMode.UserRead | UnixFileMode.UserWrite, host.Disk.UtcNow);
         host.Disk.Restore(new DiskSnapshot([], [file]), path => path == file.Path);
         return true;
     }
@@ -57,7 +62,8 @@ internal sealed class ForeignDirectoryFault
 
     private static string PathOf(Host host) => $"{host.Directory}/cluster.json";
 
-    private static ClusterRecord? ReadRecord(Host host) => host.Disk.Mount() is var disk && disk.FileExists(PathOf(host)) ? ClusterRecord.Decode(disk.ReadAllBytes(PathOf(host))) : null;
+    private static ClusterRecord? ReadRecord(Host host) =>
+        host.Disk.Mount() is var disk && disk.FileExists(PathOf(host)) ? ClusterRecord.Decode(disk.ReadAllBytes(PathOf(host))) : null;
 
     private void End()
     {

@@ -94,20 +94,25 @@ internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker conver
         world.Hosts.Where(IsRemoved).ToList().ForEach(StartEmpty);
     }
 
-    /// <summary>A shard without a majority needs empty nodes at the addresses of the members that were stopped for good. Its last node may be one that waits to leave.</summary>
+    /// <summary>
+    /// A shard without a majority needs empty nodes at the addresses of the members that were stopped for good. Its last node may be one that waits to leave.
+    /// </summary>
     private void ReplaceMissingMembers()
     {
-        foreach (var quorum in world.Hosts.Where(host => host is { HasData: true, Process: not null }).Select(node => world.Monitoring.InfoOf(node)?.Quorum).OfType<QuorumReport>().ToList())
+        foreach (var quorum in world.Hosts.Where(host => host is { HasData: true, Process: not null }).Select(node => world.Monitoring.InfoOf(node)?.Quorum)
+            .OfType<QuorumReport>().ToList())
         {
             var removed = world.Hosts.Where(host => IsRemoved(host) && quorum.Members.Contains(host.Plan.DataAddress)).ToList();
-            if (world.Options.Layout == Layout.FoundShards && quorum.Members.Count - removed.Count < quorum.Majority && !world.Monitoring.Masters.Any(master => ServesWith(master, quorum.Name)))
+            if (world.Options.Layout == Layout.FoundShards && quorum.Members.Count - removed.Count < quorum.Majority
+                && !world.Monitoring.Masters.Any(master => ServesWith(master, quorum.Name)))
             {
                 removed.ForEach(StartEmpty);
             }
         }
     }
 
-    private bool ServesWith(Host master, string member) => world.Monitoring.InfoOf(master) is { IsAtWork: true, Quorum: { } quorum } && quorum.Members.Contains(member);
+    private bool ServesWith(Host master, string member) =>
+        world.Monitoring.InfoOf(master) is { IsAtWork: true, Quorum: { } quorum } && quorum.Members.Contains(member);
 
     private static bool IsRemoved(Host host) => host is { HasData: true, IsWanted: false, Process: null };
 
@@ -118,7 +123,8 @@ internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker conver
         node.Start();
     }
 
-    private bool HasNoShard(string address) => world.Hosts.Any(host => host.Address == address && (host is { IsWanted: false, Process: null } || world.Monitoring.IsSpare(host)));
+    private bool HasNoShard(string address) =>
+        world.Hosts.Any(host => host.Address == address && (host is { IsWanted: false, Process: null } || world.Monitoring.IsSpare(host)));
 
     /// <summary>If no node of a shard is left that has its files, empty nodes take its slots only after it was removed at each sentinel.</summary>
     private void RemoveIfEmpty(Host sentinel, string shard) => world.Cli.Ask(sentinel, Topology.SentinelPort, ["SENTINEL", "REPLICAS", shard], replicas =>

@@ -75,6 +75,7 @@ internal static class NodeActions
         }
 
         var router = world.Hosts.First(host => host.HasRouter);
-        world.Cli.Order(router, Topology.RouterPort, ["CONFIG", "SET", "quorum-nodes", string.Join(' ', wanted)], _ => world.Queue.AfterMs(RetryMs, () => FinishReplacement(world, former)));
+        world.Cli.Order(router, Topology.RouterPort, ["CONFIG", "SET", "quorum-nodes", string.Join(' ', wanted)],
+            _ => world.Queue.AfterMs(RetryMs, () => FinishReplacement(world, former)));
     }
 }

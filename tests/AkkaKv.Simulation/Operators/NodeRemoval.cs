@@ -4,8 +4,8 @@ using AkkaKv.Simulation.Moves;
 namespace AkkaKv.Simulation.Operators;
 
 /// <summary>
-/// An operator stops a node for good. It is started again if it ends without the sentinels' consent, because it is killed or gives up waiting, or if a sentinel logs that its slots have not moved.
-/// One that refuses to stop, because it cannot save, stays.
+/// An operator stops a node for good. It is started again if it ends without the sentinels' consent, because it is killed or gives up waiting, or if a sentinel
+/// logs that its slots have not moved. One that refuses to stop, because it cannot save, stays.
 /// </summary>
 internal sealed class NodeRemoval
 {
@@ -45,7 +45,8 @@ internal sealed class NodeRemoval
     /// <summary>Fewer shards may have too little memory for all keys. The failed move says so, and the operator lifts the limit.</summary>
     private void OnMoveChanged(WatchedMove move)
     {
-        if (_world.Options.MaxMemoryBytes == 0 || !move.Message.Contains("move fewer slots", StringComparison.Ordinal) || !_world.Monitoring.ShardOf(move.Source).Contains(_node))
+        if (_world.Options.MaxMemoryBytes == 0 || !move.Message.Contains("move fewer slots", StringComparison.Ordinal)
+            || !_world.Monitoring.ShardOf(move.Source).Contains(_node))
         {
             return;
         }

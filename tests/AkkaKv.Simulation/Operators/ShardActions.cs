@@ -63,7 +63,8 @@ internal static class ShardActions
         var world = scene.World;
         var perShard = world.Options.NodesPerShard;
         var candidates = world.DataHosts.Where(node => node is { HasSentinel: false, IsServing: true }).ToList();
-        var leaving = (scene.Random.Chance(0.5) ? scene.GroupOf(host).Intersect(candidates) : candidates.OrderBy(_ => scene.Random.Next())).Take(perShard).ToList();
+        var leaving = (scene.Random.Chance(0.5) ? scene.GroupOf(host).Intersect(candidates) : candidates.OrderBy(_ => scene.Random.Next()))
+            .Take(perShard).ToList();
         if (leaving.Count == 0 || world.DataHosts.Count() - leaving.Count < perShard)
         {
             return false;

@@ -45,7 +45,8 @@ internal sealed class SimulationBatch(SimulationBatchPlan plan, TextWriter outpu
         threads.ForEach(thread => thread.Start());
         threads.ForEach(thread => thread.Join());
         output.WriteLine(string.Join(", ", _counts.Select(count => $"{count.Key} {count.Value}")));
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{_done} worlds of seeds {plan.From} to {_next - 1} in {_watch.Elapsed.TotalSeconds:F0} s; {_failed} seeds failed"));
+        output.WriteLine(string.Create(
+            CultureInfo.InvariantCulture, $"{_done} worlds of seeds {plan.From} to {_next - 1} in {_watch.Elapsed.TotalSeconds:F0} s; {_failed} seeds failed"));
         return _failed == 0 && _done > 0;
     }
 
@@ -56,7 +57,8 @@ internal sealed class SimulationBatch(SimulationBatchPlan plan, TextWriter outpu
             var isRepeated = seed % TwiceEvery == 0;
             var outcome = ClusterRun.Run(seed, isRepeated ? TraceLevel.Events : TraceLevel.None, plan.Faults);
             var problem = outcome.Violation is not null ? outcome.Describe()
-                : isRepeated && ClusterRun.Run(seed, TraceLevel.Events, plan.Faults).TraceHash != outcome.TraceHash ? $"seed {seed} failed: determinism: two runs give different traces"
+                : isRepeated && ClusterRun.Run(seed, TraceLevel.Events, plan.Faults).TraceHash != outcome.TraceHash
+                    ? $"seed {seed} failed: determinism: two runs give different traces"
                 : null;
             Add(outcome, problem);
         }

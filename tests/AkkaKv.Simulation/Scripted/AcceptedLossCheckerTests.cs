@@ -82,7 +82,8 @@ public sealed class AcceptedLossCheckerTests(ITestOutputHelper output) : Scripte
             AwaitLog(node, "the machine has restarted");
         }
 
-        Await("all three in the plan", () => Call(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster", "DRYRUN").Items.Count(line => line.Text.Contains(": epoch", StringComparison.Ordinal)) == 3);
+        Await("all three in the plan", () => Call(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster",
+            "DRYRUN").Items.Count(line => line.Text.Contains(": epoch", StringComparison.Ordinal)) == 3);
         Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster"));
         AwaitReply("after the failover", Router, "GET", "key");
     }
@@ -102,7 +103,8 @@ public sealed class AcceptedLossCheckerTests(ITestOutputHelper output) : Scripte
         Await("two empty nodes and an absent one", () =>
         {
             string[] plan = [.. Call(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster", "DRYRUN").Items.Select(line => line.Text)];
-            return plan.Count(line => line.EndsWith("has no data of this shard", StringComparison.Ordinal)) == 2 && plan.Any(line => line.Contains("unreachable", StringComparison.Ordinal));
+            return plan.Count(line => line.EndsWith("has no data of this shard", StringComparison.Ordinal)) == 2
+                && plan.Any(line => line.Contains("unreachable", StringComparison.Ordinal));
         });
         Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster"));
         AwaitReply("OK", Router, "SET", "other", "written since");

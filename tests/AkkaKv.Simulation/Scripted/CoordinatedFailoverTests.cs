@@ -81,7 +81,8 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         Launch(new() { HasQuorum = false });
         Await("replicas", () => World.Monitoring.Masters.Any() && Call(Sentinel, "SENTINEL", "REPLICAS", "mymaster").Items.Count == 2);
         var (master, replicas) = (Master, Replicas);
-        FirewallRule[] cut = [.. World.SentinelHosts.SelectMany(sentinel => replicas.Select(replica => new FirewallRule(sentinel.Address, replica.Address, Topology.ClusterPort, PacketFate.Dropped)))];
+        FirewallRule[] cut = [.. World.SentinelHosts.SelectMany(
+            sentinel => replicas.Select(replica => new FirewallRule(sentinel.Address, replica.Address, Topology.ClusterPort, PacketFate.Dropped)))];
         World.Fabric.Add(cut);
         AwaitLog(master, "The cluster id is");
 

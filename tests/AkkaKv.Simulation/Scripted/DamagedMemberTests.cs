@@ -68,6 +68,7 @@ public sealed class DamagedMemberTests(ITestOutputHelper output) : ScriptedTest(
         Assert.Equal("OK", Ask(Router, "SET", "balance", Value));
         World.Run(100);
         Kill(node);
-        return node.Disk.Files.Single(file => file.Path.EndsWith(".incr.aof", StringComparison.Ordinal) && ReadFile(node, file.Path).Contains(Value, StringComparison.Ordinal)).Path;
+        return node.Disk.Files.Single(file => file.Path.EndsWith(".incr.aof", StringComparison.Ordinal)
+            && ReadFile(node, file.Path).Contains(Value, StringComparison.Ordinal)).Path;
     }
 }

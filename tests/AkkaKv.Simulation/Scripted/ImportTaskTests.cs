@@ -101,5 +101,6 @@ public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTest(out
     private string Status(Host node, string id, string field) =>
         Call(node, "CLUSTER", "MIGRATION", "STATUS", "ID", id).Items is [var task] ? SlotMoveMonitor.Field(task, field).Text : "";
 
-    private void AwaitState(string state, string id, params Host[] nodes) => Await($"the state {state} of {id}", () => nodes.All(node => Status(node, id, "state") == state));
+    private void AwaitState(string state, string id, params Host[] nodes) =>
+        Await($"the state {state} of {id}", () => nodes.All(node => Status(node, id, "state") == state));
 }

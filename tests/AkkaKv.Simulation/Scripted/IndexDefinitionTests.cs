@@ -119,7 +119,8 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
         Assert.Equal("doc:{a}", Call(Router, "FT.SEARCH", "current", "@size:[3 3]", "NOCONTENT")[1].Text);
     }
 
-    private void BeginMove(Host from, Host to) => AwaitReply("OK", from, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "8192", "16383", "NODE", Ask(to, "CLUSTER", "MYID"));
+    private void BeginMove(Host from, Host to) =>
+        AwaitReply("OK", from, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "8192", "16383", "NODE", Ask(to, "CLUSTER", "MYID"));
 
     private void Do(Host node, params string[] lines) => Assert.All(lines, line => Assert.False(Call(node, line.Split(' ')).IsError, line));
 

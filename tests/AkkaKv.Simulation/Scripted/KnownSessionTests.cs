@@ -18,7 +18,8 @@ public sealed class KnownSessionTests(ITestOutputHelper output) : SessionTest(ou
 
     [Fact]
     public void A_split_write_before_the_login_gets_NOAUTH() => Play(
-        Shards with { HasPassword = true }, $"0: AUTH {Topology.Password} | ACL SETUSER bob on nopass ~{{a}}* +@all", "1: PING", "1: MSET {a}n0 1 {b}n0 2 {c}n0 3 {a}n1 4");
+        Shards with { HasPassword = true }, $"0: AUTH {Topology.Password} | ACL SETUSER bob on nopass ~{{a}}* +@all", "1: PING",
+        "1: MSET {a}n0 1 {b}n0 2 {c}n0 3 {a}n1 4");
 
     [Fact]
     public void A_message_that_a_transaction_causes_for_its_own_client_follows_the_reply() =>
@@ -26,7 +27,8 @@ public sealed class KnownSessionTests(ITestOutputHelper output) : SessionTest(ou
 
     [Fact]
     public void A_move_invalidates_no_single_keys() => PlayAgainAndAgain(
-        Shards, Disturbance.Moves, upheavals => upheavals.Repeat(50, upheavals.MoveSlot), "0: MSET {a}n0 1 {b}n0 1 {c}n0 1", "1: HELLO 3 | CLIENT TRACKING ON BCAST", "1: PING", "0: PING");
+        Shards, Disturbance.Moves, upheavals => upheavals.Repeat(50, upheavals.MoveSlot), "0: MSET {a}n0 1 {b}n0 1 {c}n0 1",
+        "1: HELLO 3 | CLIENT TRACKING ON BCAST", "1: PING", "0: PING");
 
     [Fact]
     public void A_handover_closes_no_subscriber_and_shows_no_replica() => PlayAgainAndAgain(

@@ -57,10 +57,21 @@ public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTest(ou
     private void StartTwoShards()
     {
         string[] settings = ["nodes-per-shard=1"];
-        Launch(new() { Layout = Layout.FoundShards, Shards = 2, NodesPerShard = 1, Sentinels = 1, HasQuorum = false, DownAfterMs = 30_000, DataTuning = settings, SentinelTuning = settings });
+        Launch(new()
+        {
+            Layout = Layout.FoundShards,
+            Shards = 2,
+            NodesPerShard = 1,
+            Sentinels = 1,
+            HasQuorum = false,
+            DownAfterMs = 30_000,
+            DataTuning = settings,
+            SentinelTuning = settings,
+        });
         Await("slots at both nodes", () => World.DataHosts.All(node => OwnLine(node).Split(' ').Length > 8));
     }
 
     /// <summary>The node's own line in CLUSTER NODES; its slots begin with the ninth word.</summary>
-    private string OwnLine(Host node) => Ask(node, "CLUSTER", "NODES").Split('\n').FirstOrDefault(line => line.Contains("myself", StringComparison.Ordinal), "").TrimEnd();
+    private string OwnLine(Host node) =>
+        Ask(node, "CLUSTER", "NODES").Split('\n').FirstOrDefault(line => line.Contains("myself", StringComparison.Ordinal), "").TrimEnd();
 }

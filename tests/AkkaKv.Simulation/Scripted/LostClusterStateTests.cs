@@ -3,13 +3,22 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>What a cluster remembers of itself when disks are lost. It has one sentinel, which cannot learn anything from a peer. The key <c>hello</c> is in slot 866.</summary>
+/// <summary>
+/// What a cluster remembers of itself when disks are lost. It has one sentinel, which cannot learn anything from a peer. The key <c>hello</c> is in slot 866.
+/// </summary>
 public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     /// <summary>Time for news to reach every node.</summary>
     private const long NewsMs = 2_000;
 
-    private static readonly ClusterOptions TwoShards = new() { Layout = Layout.DeclaredShards, Shards = 2, Sentinels = 1, HasQuorum = false, DownAfterMs = 30_000 };
+    private static readonly ClusterOptions TwoShards = new()
+    {
+        Layout = Layout.DeclaredShards,
+        Shards = 2,
+        Sentinels = 1,
+        HasQuorum = false,
+        DownAfterMs = 30_000,
+    };
 
     [Fact]
     public void A_sentinel_that_lost_its_disk_learns_the_slot_map_and_the_id_from_the_data_nodes_also_with_a_new_secret()

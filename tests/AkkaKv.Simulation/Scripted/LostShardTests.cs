@@ -58,7 +58,8 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
         Start(TwoShards);
         var (stray, followed) = (ReplicaOf("shard1"), ReplicaOf("shard2"));
         var isMet = false;
-        World.Logged += (_, line) => isMet |= line.StartsWith($"+slave slave {stray.Plan.DataAddress}", StringComparison.Ordinal) && line.Contains("@ shard2", StringComparison.Ordinal);
+        World.Logged += (_, line) => isMet |= line.StartsWith($"+slave slave {stray.Plan.DataAddress}", StringComparison.Ordinal)
+            && line.Contains("@ shard2", StringComparison.Ordinal);
 
         // Without a master of its own, no sentinel corrects it.
         Kill([.. World.Monitoring.ShardOf(stray).Except([stray])]);

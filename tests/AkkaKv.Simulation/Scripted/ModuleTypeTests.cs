@@ -14,7 +14,13 @@ public sealed class ModuleTypeTests(ITestOutputHelper output) : ScriptedTest(out
     [Fact]
     public void Documents_filters_and_sketches_survive_a_failover_a_slot_move_and_a_restart()
     {
-        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = "always", Workload = new() { Kinds = [], ModuleKinds = Enum.GetValues<ModuleKind>() } });
+        Start(new()
+        {
+            Layout = Layout.DeclaredShards,
+            Shards = 2,
+            AppendFsync = "always",
+            Workload = new() { Kinds = [], ModuleKinds = Enum.GetValues<ModuleKind>() },
+        });
         World.Workload.Start();
         AwaitWritesOfEveryKind();
 

@@ -28,7 +28,8 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
         AwaitReply("does not serve", first, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", secondId);
         Assert.Contains("does not serve", Ask(first, "CLUSTER", "LEAVE", "ON"));
         Assert.DoesNotContain(Call(first, "CLUSTER", "GETSLOTMIGRATIONS").Items, move => Field(move, "state") == "success");
-        Await("the target's refusal", () => Field(Call(second, "CLUSTER", "GETSLOTMIGRATIONS")[0], "message").Contains("the target says", StringComparison.Ordinal));
+        Await("the target's refusal",
+            () => Field(Call(second, "CLUSTER", "GETSLOTMIGRATIONS")[0], "message").Contains("the target says", StringComparison.Ordinal));
         Assert.Equal("connecting", Field(Call(second, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state"));
     }
 

@@ -59,7 +59,8 @@ public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordTe
         Assert.StartsWith("NOPERM", Ask(Node(2), "LOLWUT"));
         AwaitAccepted(Servers, New);
         Assert.All(Servers, host => Assert.DoesNotContain(
-            host.Disk.Files, file => file.Path.StartsWith("/data/", StringComparison.Ordinal) && ReadFile(host, file.Path).Contains("-secret", StringComparison.Ordinal)));
+            host.Disk.Files,
+            file => file.Path.StartsWith("/data/", StringComparison.Ordinal) && ReadFile(host, file.Path).Contains("-secret", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -81,7 +82,8 @@ public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordTe
     {
         ConfigureFile();
         StartWithOldPassword(OneNode);
-        string[] refused = [$"CONFIG SET requirepass {Leaked}", $"CONFIG SET primaryauth {Leaked}", "ACL SETUSER default nopass", $"ACL SETUSER app reset on >{Leaked}"];
+        string[] refused = [$"CONFIG SET requirepass {Leaked}", $"CONFIG SET primaryauth {Leaked}", "ACL SETUSER default nopass",
+            $"ACL SETUSER app reset on >{Leaked}"];
 
         Assert.All(refused, command => Assert.Contains("password file", Ask(Node(1), command.Split(' '))));
         Assert.Contains("password file", Ask(Sentinel, "ACL", "SETUSER", "app", $">{Leaked}"));
@@ -140,7 +142,8 @@ public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordTe
     }
 
     private void AwaitAccepted(Host[] hosts, params string[] passwords) =>
-        Await($"only {string.Join(" and ", passwords)}", () => hosts.All(host => Accepted(host).SequenceEqual(passwords) && Accepted(host, "app").SequenceEqual(passwords)));
+        Await($"only {string.Join(" and ", passwords)}",
+            () => hosts.All(host => Accepted(host).SequenceEqual(passwords) && Accepted(host, "app").SequenceEqual(passwords)));
 
     private void MoveSlot(Host source, Host target)
     {

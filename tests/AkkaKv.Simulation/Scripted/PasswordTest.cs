@@ -15,12 +15,14 @@ public abstract class PasswordTest(ITestOutputHelper output) : ScriptedTest(outp
     private readonly List<string> _sentinel = [];
 
     /// <summary>Sets the passwords for the next start of each process.</summary>
-    private protected void Configure(string password, params string[] dataSettings) => Configure($"password={password}", dataSettings, [$"sentinel.password={password}"]);
+    private protected void Configure(string password, params string[] dataSettings) =>
+        Configure($"password={password}", dataSettings, [$"sentinel.password={password}"]);
 
     /// <summary>Like <c>Configure</c>, but with the password in <see cref="PasswordFile"/>, also for a user named app.</summary>
     private protected void ConfigureFile(params string[] settings)
     {
-        Configure($"password-file={PasswordFile}", [.. User("gateway"), .. settings], [$"sentinel.password-file={PasswordFile}", .. User("sentinel"), .. settings]);
+        Configure(
+            $"password-file={PasswordFile}", [.. User("gateway"), .. settings], [$"sentinel.password-file={PasswordFile}", .. User("sentinel"), .. settings]);
 
         static string[] User(string port) => [$"{port}.users.app.rules=on ~* +@all", $"{port}.users.app.password-file={PasswordFile}"];
     }

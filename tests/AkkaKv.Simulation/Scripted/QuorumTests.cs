@@ -47,7 +47,8 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
         var members = string.Join(' ', World.DataHosts.Except([replicas[0]]).Select(node => node.Plan.DataAddress));
         AwaitPresent("4/4");
         foreach (var (nodes, reason) in ((string, string)[])
-            [("a:1 b:1", "the quorum needs at least 3 data nodes"), ("a:1 b:1 here", "'here' is not host:port"), ("a:1 b:1 a:1", "a:1 is listed twice"), ("", "a quorum is turned off by")])
+            [("a:1 b:1", "the quorum needs at least 3 data nodes"), ("a:1 b:1 here", "'here' is not host:port"), ("a:1 b:1 a:1", "a:1 is listed twice"),
+                ("", "a quorum is turned off by")])
         {
             Assert.Contains(reason, Ask(master, "CONFIG", "SET", "quorum-nodes", nodes));
         }
@@ -76,7 +77,8 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
 
         // A script takes the client's own connection, as MULTI does.
         Pause(replicas);
-        client.Send([["EVAL", "return redis.call('SET', 'key', 1)", "0"], ["MULTI"]], 30_000, (all, _) => replies.AddRange(all.Select(reply => reply?.Text.Split(' ')[0])));
+        client.Send([["EVAL", "return redis.call('SET', 'key', 1)", "0"], ["MULTI"]], 30_000,
+            (all, _) => replies.AddRange(all.Select(reply => reply?.Text.Split(' ')[0])));
         Await("the replies", () => replies.Count > 0);
         Resume(replicas);
         AwaitOrder();

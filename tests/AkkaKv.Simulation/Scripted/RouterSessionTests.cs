@@ -39,8 +39,10 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : SessionTest(o
     public void Clients_get_only_documented_errors_when_masters_are_killed() =>
         Compare(Shards with { DownAfterMs = 500 }, Disturbance.Crashes, upheavals => upheavals.Repeat(500, upheavals.KillMaster));
 
-    private static int Setting(string variable, int otherwise) => int.TryParse(Environment.GetEnvironmentVariable(variable), out var wanted) ? wanted : otherwise;
+    private static int Setting(string variable, int otherwise) =>
+        int.TryParse(Environment.GetEnvironmentVariable(variable), out var wanted) ? wanted : otherwise;
 
     private void Compare(ClusterOptions cluster, Disturbance disturbance, Action<ClusterDisturbances> begin) => Compare(
-        cluster, disturbance, begin, Enumerable.Range(Setting("DIFFERENTIAL_FIRST_SESSION", 1), Setting("DIFFERENTIAL_SESSIONS", SessionsDefault)), SessionGenerator.Draw);
+        cluster, disturbance, begin, Enumerable.Range(Setting("DIFFERENTIAL_FIRST_SESSION", 1), Setting("DIFFERENTIAL_SESSIONS", SessionsDefault)),
+        SessionGenerator.Draw);
 }

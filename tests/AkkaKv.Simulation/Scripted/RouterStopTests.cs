@@ -108,5 +108,6 @@ public sealed class RouterStopTests(ITestOutputHelper output) : ScriptedTest(out
             }
         });
 
-    private void StartTwoRouters(int shards) => Start(new() { Layout = shards == 1 ? Layout.OneMaster : Layout.DeclaredShards, Shards = shards, Routers = 2, DownAfterMs = 10_000 });
+    private void StartTwoRouters(int shards) =>
+        Start(new() { Layout = shards == 1 ? Layout.OneMaster : Layout.DeclaredShards, Shards = shards, Routers = 2, DownAfterMs = 10_000 });
 }

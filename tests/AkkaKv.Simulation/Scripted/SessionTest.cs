@@ -8,7 +8,9 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A test that plays the same sessions at a router and at a single node in a world of its own, and expects no difference but the documented ones.</summary>
+/// <summary>
+/// A test that plays the same sessions at a router and at a single node in a world of its own, and expects no difference but the documented ones.
+/// </summary>
 public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(output)
 {
     private protected static readonly ClusterOptions OneMaster = new() { AppendFsync = null };
@@ -18,7 +20,9 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
     private const int FailuresShownMax = 6;
     private const int TraceLinesShown = 40;
 
-    /// <summary>Its network takes the same time for every packet, so that requests of different connections arrive in the order in which they were sent.</summary>
+    /// <summary>
+    /// Its network takes the same time for every packet, so that requests of different connections arrive in the order in which they were sent.
+    /// </summary>
     private static readonly ClusterOptions SingleNode = new()
     {
         NodesPerShard = 1,
@@ -32,7 +36,8 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
     private readonly ITestOutputHelper _output = output;
 
     /// <summary>Plays sessions one after the other, during the disturbances that <c>begin</c> starts.</summary>
-    private protected void Compare(ClusterOptions cluster, Disturbance disturbance, Action<ClusterDisturbances> begin, IEnumerable<int> seeds, Func<int, SessionOptions, List<SessionStep>> draw)
+    private protected void Compare(ClusterOptions cluster, Disturbance disturbance, Action<ClusterDisturbances> begin, IEnumerable<int> seeds,
+        Func<int, SessionOptions, List<SessionStep>> draw)
     {
         using var single = new ClusterWorld(SingleNode with { HasPassword = cluster.HasPassword }, new SimulationRandom(1), TraceLevel.None);
         single.Start();
@@ -41,7 +46,12 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
         World.MoveChecker.ExpectsFlushes = true;
         begin(new ClusterDisturbances(World));
 
-        var options = new SessionOptions(cluster.HasShards) { Disturbance = disturbance, HasNewerCommands = true, Password = cluster.HasPassword ? Topology.Password : null };
+        var options = new SessionOptions(cluster.HasShards)
+        {
+            Disturbance = disturbance,
+            HasNewerCommands = true,
+            Password = cluster.HasPassword ? Topology.Password : null,
+        };
         Dictionary<string, string> failures = [];
         var (sessions, requests, cutShort) = (0, 0, 0);
         foreach (var seed in seeds.TakeWhile(_ => failures.Count < FailuresShownMax))
@@ -56,8 +66,10 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
             }
 
             // A difference that depends on the timing of a disturbance does not recur, so its session is not shortened.
-            var trace = string.Join('\n', World.Trace.Lines.Skip(linesBefore).TakeWhile(line => !line.EndsWith(SessionEnd, StringComparison.Ordinal)).TakeLast(TraceLinesShown));
-            bool FailsAgain(List<SessionStep> steps) => Play(single, options, steps).Difference is { IsDocumented: false } again && again.Kind == difference.Kind;
+            var trace = string.Join(
+                '\n', World.Trace.Lines.Skip(linesBefore).TakeWhile(line => !line.EndsWith(SessionEnd, StringComparison.Ordinal)).TakeLast(TraceLinesShown));
+            bool FailsAgain(List<SessionStep> steps) =>
+                Play(single, options, steps).Difference is { IsDocumented: false } again && again.Kind == difference.Kind;
             var shortest = FailsAgain(played) ? Shrinker.Shrink(played, FailsAgain) : played;
             failures[difference.Kind] = $"Session {seed}: {difference.Text}\n{SessionStep.Print(shortest)}\n{(shortest == played ? trace : "")}";
         }
@@ -71,7 +83,8 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
     {
         // Expiry times are compared, so both worlds need about the same time of day.
         single.Run(Math.Max(0, World.Queue.NowMs - single.Queue.NowMs));
-        var run = new SessionRun(new SimulatedServer(single, single.DataHosts.Single(), Topology.DataPort), new SimulatedServer(World, Router, Topology.RouterPort), options);
+        var run = new SessionRun(
+            new SimulatedServer(single, single.DataHosts.Single(), Topology.DataPort), new SimulatedServer(World, Router, Topology.RouterPort), options);
         SessionDifference? difference;
         using (run)
         {

@@ -53,7 +53,8 @@ public sealed class SeveralRoutersTests(ITestOutputHelper output) : ScriptedTest
         }
 
         World.Run(1_000);
-        Assert.Equal(["message foo", "message hello", "smessage foo", "smessage hello"], heard.Select(message => $"{message[0].Text} {message[1].Text}").Order(StringComparer.Ordinal));
+        Assert.Equal(["message foo", "message hello", "smessage foo", "smessage hello"],
+            heard.Select(message => $"{message[0].Text} {message[1].Text}").Order(StringComparer.Ordinal));
     }
 
     [Theory]

@@ -58,7 +58,8 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
         source.Hardware.ClockReadingNs = SlowClockReadingNs;
         RespValue? reply = null;
 
-        Connect(Router).Call(["FT.SEARCH", "idx", $"@position:[0 +inf]{SearchedDocuments.Ballast(4_000)}", "LIMIT", "0", "0", "DIALECT", "2"], PatienceMs, answer => reply = answer);
+        Connect(Router).Call(["FT.SEARCH", "idx", $"@position:[0 +inf]{SearchedDocuments.Ballast(4_000)}", "LIMIT", "0", "0", "DIALECT", "2"], PatienceMs,
+            answer => reply = answer);
         Move(source, target, "0", "4000");
 
         Assert.Null(reply);
@@ -111,7 +112,8 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
         AwaitReply("OK", source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", firstSlot, lastSlot, "NODE", Ask(target, "CLUSTER", "MYID"));
 
         // The key hello is in slot 866.
-        Await("the end of the move", () => Ask(source, "EXISTS", "hello").StartsWith("MOVED", StringComparison.Ordinal) && Ask(target, "EXISTS", "hello") == "0");
+        Await(
+            "the end of the move", () => Ask(source, "EXISTS", "hello").StartsWith("MOVED", StringComparison.Ordinal) && Ask(target, "EXISTS", "hello") == "0");
     }
 
     private void AwaitSearches()

@@ -15,7 +15,8 @@ public sealed class VanishedClientTests(ITestOutputHelper output) : ScriptedTest
         Pause(Node(1));
 
         // PUBLISH waits for the replies before it.
-        string[][] pipeline = [["EVAL", "return redis.call('DEL', KEYS[1])", "1", "hello"], ["PUBLISH", "news", "deleted"], ["SET", "key", "in the second shard"]];
+        string[][] pipeline = [["EVAL", "return redis.call('DEL', KEYS[1])", "1", "hello"], ["PUBLISH", "news", "deleted"],
+            ["SET", "key", "in the second shard"]];
         client.Send(pipeline, 10_000, (replies, _) => Assert.All(replies, Assert.Null));
         World.Run(100);
         client.Close();

@@ -20,7 +20,16 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
     private protected void StartInZones(string zones, int shards, int nodesPerShard = 3, bool hasQuorum = true)
     {
         string[] size = [$"nodes-per-shard={nodesPerShard}"];
-        Start(new() { Layout = Layout.FoundShards, Zones = zones, Shards = shards, NodesPerShard = nodesPerShard, HasQuorum = hasQuorum, DataTuning = size, SentinelTuning = [.. size, "sentinel.replace-after=10s"] });
+        Start(new()
+        {
+            Layout = Layout.FoundShards,
+            Zones = zones,
+            Shards = shards,
+            NodesPerShard = nodesPerShard,
+            HasQuorum = hasQuorum,
+            DataTuning = size,
+            SentinelTuning = [.. size, "sentinel.replace-after=10s"],
+        });
         Await("slots in all shards", () => Ask(Node(1), "CLUSTER", "INFO").Contains($"cluster_size:{shards}\r", StringComparison.Ordinal));
         Assert.All(Keys, key => AwaitReply("OK", Router, "SET", key, "0"));
         World.Logged += (_, line) =>
@@ -32,7 +41,9 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
         };
     }
 
-    /// <summary>Starts a cluster whose nodes name their zones only when they have their shards, as after an upgrade. The first letter of a word is the master's.</summary>
+    /// <summary>
+    /// Starts a cluster whose nodes name their zones only when they have their shards, as after an upgrade. The first letter of a word is the master's.
+    /// </summary>
     private protected void StartAs(string layout, bool hasQuorum = true)
     {
         var shards = layout.Split(' ');
@@ -56,7 +67,9 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
 
     /// <summary>The master, and the replicas that count.</summary>
     private protected IEnumerable<Host> MembersOf(Host master) =>
-        (World.Options.HasQuorum ? World.Monitoring.ShardOf(master) : World.DataHosts.Where(node => World.Monitoring.InfoOf(node)?.MasterHost == master.Address)).Prepend(master).Distinct();
+        (World.Options.HasQuorum
+            ? World.Monitoring.ShardOf(master)
+            : World.DataHosts.Where(node => World.Monitoring.InfoOf(node)?.MasterHost == master.Address)).Prepend(master).Distinct();
 
     private protected void AwaitLayout(string layout) => Await(layout, () => CurrentLayout == layout, timeoutMs: 240_000);
 

@@ -30,7 +30,8 @@ internal sealed class ClusterDisturbances(ClusterWorld world)
                 var masters = ListedNode.Read(reply).FindAll(node => node.IsMaster);
                 if (masters.Count > 1 && masters.Exists(node => node.IsMyself && node.Slots.Any(range => range.First <= slot && slot <= range.Last)))
                 {
-                    world.Cli.Order(source, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{slot}", $"{slot}", "NODE", world.Random.Pick([.. masters.Where(node => !node.IsMyself)]).Id]);
+                    world.Cli.Order(source, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{slot}", $"{slot}", "NODE",
+                        world.Random.Pick([.. masters.Where(node => !node.IsMyself)]).Id]);
                 }
             });
         }

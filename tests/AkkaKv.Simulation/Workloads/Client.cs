@@ -41,7 +41,8 @@ internal sealed class Client
     public void Send(Request request, Action<RequestResult> done) => Send([request], answers => done(answers[0]));
 
     /// <summary>Sends a pipeline; the next one may follow when it is done.</summary>
-    public void Send(IReadOnlyList<Request> requests, Action<RequestResult[]> done) => Connect(MasterSearchMax, link => Send(link, requests, RedirectsMax, done));
+    public void Send(IReadOnlyList<Request> requests, Action<RequestResult[]> done) =>
+        Connect(MasterSearchMax, link => Send(link, requests, RedirectsMax, done));
 
     public void Disconnect()
     {

@@ -54,7 +54,8 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
         var hasRemovedKeys = after.Result.Integer == listed.Count && size > listed.Count && context.Target.Eviction == EvictionPolicy.NoEviction;
         if (attempt == CountAttemptsMax || (hasRemovedKeys && context.Target.KeepsAcknowledgedWrites))
         {
-            throw new InvariantViolation("scan", $"DBSIZE was {size} for {SettleMs} ms, but then SCAN listed {listed.Count} keys, and DBSIZE was {after.Result.Integer}");
+            throw new InvariantViolation(
+                "scan", $"DBSIZE was {size} for {SettleMs} ms, but then SCAN listed {listed.Count} keys, and DBSIZE was {after.Result.Integer}");
         }
 
         AwaitSteadySize(previous: -1, steady => CountKeys(steady, attempt + 1));
@@ -94,7 +95,8 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
                 var isListed = listed.Remove(key);
                 if (!keys.AllowsScan(key, isListed))
                 {
-                    throw new InvariantViolation("scan", isListed ? $"{key}: SCAN lists it, but it cannot exist" : $"{key}: SCAN does not list it, but it must exist");
+                    throw new InvariantViolation(
+                        "scan", isListed ? $"{key}: SCAN lists it, but it cannot exist" : $"{key}: SCAN does not list it, but it must exist");
                 }
             }
         }

@@ -7,7 +7,9 @@ internal interface IClientNetwork
     /// <param name="host">The server's address.</param>
     /// <param name="port">Its port.</param>
     /// <param name="received">Gets the bytes that arrive, split anywhere.</param>
-    /// <param name="closed">Called once if the connection fails or the server ends it. Its argument is false if it was never made, so that the server got nothing.</param>
+    /// <param name="closed">
+    /// Called once if the connection fails or the server ends it. Its argument is false if it was never made, so that the server got nothing.
+    /// </param>
     IClientSocket Connect(string host, int port, Action<byte[]> received, Action<bool> closed);
 }
 

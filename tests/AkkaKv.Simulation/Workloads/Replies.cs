@@ -11,9 +11,12 @@ internal static class Replies
     private const int PendingIdleColumn = 2;
 
     private static readonly string[] Refusals =
-        ["TRYAGAIN ", "READONLY ", "NOREPLICAS ", "LOADING ", "MISCONF ", "CLUSTERDOWN ", "MASTERDOWN ", "OOM ", "BUSY ", "EXECABORT ", "UNBLOCKED force ", "NOSCRIPT ", NoFunction];
+        ["TRYAGAIN ", "READONLY ", "NOREPLICAS ", "LOADING ", "MISCONF ", "CLUSTERDOWN ", "MASTERDOWN ", "OOM ", "BUSY ", "EXECABORT ", "UNBLOCKED force ",
+            "NOSCRIPT ", NoFunction];
 
-    /// <summary>Judges the replies to the commands of one request. An error that is not listed counts as the command's result, so its checker rejects it.</summary>
+    /// <summary>
+    /// Judges the replies to the commands of one request. An error that is not listed counts as the command's result, so its checker rejects it.
+    /// </summary>
     public static Outcome Judge(Request request, RespValue?[] replies, bool isDirect)
     {
         var last = replies[^1];
@@ -86,7 +89,8 @@ internal static class Replies
 
     private static bool AreEqual(RespValue left, RespValue right)
     {
-        if (left.Kind != right.Kind || left.Integer != right.Integer || left.Items.Count != right.Items.Count || !left.Bytes.AsSpan().SequenceEqual(right.Bytes))
+        if (left.Kind != right.Kind || left.Integer != right.Integer || left.Items.Count != right.Items.Count
+            || !left.Bytes.AsSpan().SequenceEqual(right.Bytes))
         {
             return false;
         }

@@ -25,7 +25,9 @@ internal enum Outcome
 internal sealed record RequestResult(Request Request, Outcome Outcome, RespValue? Reply, string Server, long SentMs, long EndedMs)
 {
     /// <summary>The reply to a request that was executed and cannot fail by itself.</summary>
-    public RespValue Result => Reply is { IsError: false } reply ? reply : throw new Engine.InvariantViolation("errors", $"{this}: the documentation does not list this error");
+    public RespValue Result =>
+        Reply is { IsError: false } reply ? reply : throw new Engine.InvariantViolation("errors", $"{this}: the documentation does not list this error");
 
-    public override string ToString() => $"{Request} -> {(Reply is null ? "no reply" : Replies.Show(Reply))} (at {Server}, {SentMs} to {EndedMs} ms, {Outcome})";
+    public override string ToString() =>
+        $"{Request} -> {(Reply is null ? "no reply" : Replies.Show(Reply))} (at {Server}, {SentMs} to {EndedMs} ms, {Outcome})";
 }

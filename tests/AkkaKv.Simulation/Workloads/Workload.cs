@@ -5,8 +5,11 @@ using AkkaKv.Simulation.Workloads.Search;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>The clients of a world and the checkers of what they see. A broken promise is thrown as an <see cref="InvariantViolation"/> from an event.</summary>
-internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, SimulationRandom random, Trace trace) : IDisposable
+/// <summary>
+/// The clients of a world and the checkers of what they see. A broken promise is thrown as an <see cref="InvariantViolation"/> from an event.
+/// </summary>
+internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, SimulationRandom random, Trace trace)
+    : IDisposable
 {
     private const long CachePauseMs = 300;
     private const long ProducerPauseMs = 200;
@@ -24,7 +27,9 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     /// <summary>The writes with an unknown outcome.</summary>
     public long Unknown => _context.Unknown;
 
-    /// <summary>The acknowledged writes that did not fail. The reference answers a wrong command with the same error, so only this shows that a type was used.</summary>
+    /// <summary>
+    /// The acknowledged writes that did not fail. The reference answers a wrong command with the same error, so only this shows that a type was used.
+    /// </summary>
     public IReadOnlyDictionary<ModuleKind, long> ModuleWrites => _moduleWrites;
 
     /// <summary>The queries whose results were compared with a scan. One that fails shows nothing.</summary>
@@ -50,7 +55,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
 
         foreach (var kind in options.ModuleKinds)
         {
-            var client = new SequentialClient(_context, _reference, random.Fork(), kind.ToString().ToLowerInvariant(), ModuleShapes.Of(kind)) { GroupLengthMax = 80 };
+            var client = new SequentialClient(_context, _reference, random.Fork(), kind.ToString().ToLowerInvariant(),
+                ModuleShapes.Of(kind)) { GroupLengthMax = 80 };
             client.Wrote += () => _moduleWrites[kind]++;
             client.Start(ModulePauseMs);
         }
@@ -63,7 +69,9 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     /// <summary>Whether a key is written once, and then neither deleted nor due to expire.</summary>
     public bool IsCold(string key) => _coldKeys.Contains(key);
 
-    /// <summary>An operator has accepted a loss or restored a backup: until <see cref="EndLoss"/> the keys of a slot may go back to any earlier state, or vanish.</summary>
+    /// <summary>
+    /// An operator has accepted a loss or restored a backup: until <see cref="EndLoss"/> the keys of a slot may go back to any earlier state, or vanish.
+    /// </summary>
     public void AllowLoss() => _context.AllowLoss();
 
     /// <summary>Ends the period of allowed loss: each group of keys must keep the state in which the next request finds it.</summary>
@@ -76,8 +84,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     public void Stop() => _context.IsStopped = true;
 
     /// <summary>
-    /// Stops the clients, waits for their timeouts and for the short TTLs (with twice the skew), and checks all keys through a router. It never gives up, so the
-    /// caller limits its time.
+    /// Stops the clients, waits for their timeouts and for the short TTLs (with twice the skew), and checks all keys through a router. It never gives up, so
+    /// the caller limits its time.
     /// </summary>
     public void Verify(Action done)
     {
@@ -96,14 +104,16 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
                 new SequentialClient(_context, _reference, chance, "large-values", DataShapes.LargeValue) { GroupLengthMax = 10, ReadShare = 0.2 }.Start(3000);
                 break;
             case WorkloadKind.LargeCollections:
-                new SequentialClient(_context, _reference, chance, "large-collections", DataShapes.LargeCollections) { GroupLengthMax = 12, ReadShare = 0.1 }.Start(1800);
+                new SequentialClient(_context, _reference, chance, "large-collections",
+                    DataShapes.LargeCollections) { GroupLengthMax = 12, ReadShare = 0.1 }.Start(1800);
                 break;
             case WorkloadKind.HugeStream:
                 new SequentialClient(_context, _reference, chance, "huge-stream", DataShapes.HugeStream) { GroupLengthMax = 1, GroupsMax = 1 }.Start(1000);
                 break;
             case WorkloadKind.Cache:
                 var entry = DataShapes.CacheEntry((int)(options.CacheBytes * CachePauseMs / 60_000));
-                new SequentialClient(_context, _reference, chance, "cache", entry) { GroupLengthMax = 2, ReadShare = 0.3, RevisitShare = 0.2 }.Start(CachePauseMs);
+                new SequentialClient(_context, _reference, chance, "cache", entry) { GroupLengthMax = 2, ReadShare = 0.3, RevisitShare = 0.2 }.Start(
+                    CachePauseMs);
                 break;
             case WorkloadKind.ColdKeys or WorkloadKind.KeyspaceEvents:
                 StartColdKeys(chance, hasSubscriber: kind == WorkloadKind.KeyspaceEvents);
@@ -143,7 +153,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
 
                 for (var index = 0; index < 2; index++)
                 {
-                    new SequentialClient(_context, _reference, chance, kind.ToString().ToLowerInvariant(), ShapesOf(kind)).Start((long)(2 * pauseMs * (1 + options.PipelineShare)));
+                    new SequentialClient(_context, _reference, chance, kind.ToString().ToLowerInvariant(), ShapesOf(kind))
+                        .Start((long)(2 * pauseMs * (1 + options.PipelineShare)));
                 }
 
                 break;

@@ -38,7 +38,10 @@ internal enum WorkloadKind
     UndeclaredKeys,
 }
 
-/// <summary>The clients of the types that Redis has as modules. They are drawn apart from <see cref="WorkloadKind"/>, where a new member would change every seed's world.</summary>
+/// <summary>
+/// The clients of the types that Redis has as modules. They are drawn apart from <see cref="WorkloadKind"/>, where a new member would change every seed's
+/// world.
+/// </summary>
 internal enum ModuleKind
 {
     SmallJson,
@@ -110,7 +113,8 @@ internal sealed record WorkloadOptions
         WorkloadKind[] always = [random.Pick(WorkloadKind.Strings, WorkloadKind.Lists, WorkloadKind.Transactions), WorkloadKind.ColdKeys];
         return new WorkloadOptions
         {
-            Kinds = [.. Enum.GetValues<WorkloadKind>().Where(kind => random.Chance(kind == WorkloadKind.HugeStream ? share / 10 : share) || always.Contains(kind))],
+            Kinds = [.. Enum.GetValues<WorkloadKind>()
+                .Where(kind => random.Chance(kind == WorkloadKind.HugeStream ? share / 10 : share) || always.Contains(kind))],
             RequestsPerSecond = (int)random.Between(35, 80),
             DirectShare = random.Pick(0, 0.3, 0.6),
             PipelineShare = random.Pick(0, 0.2, 0.5),
@@ -120,6 +124,7 @@ internal sealed record WorkloadOptions
     }
 
     public override string ToString() =>
-        $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms database={Database}{(HasNewerCommands ? $" newer-commands {RedisVersion}" : "")}"
+        $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms "
+            + $"database={Database}{(HasNewerCommands ? $" newer-commands {RedisVersion}" : "")}"
         + (ModuleKinds.Count > 0 ? $" modules={string.Join(',', ModuleKinds)}" : "") + (HasSearch ? " search" : "");
 }

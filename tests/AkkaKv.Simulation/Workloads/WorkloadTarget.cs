@@ -31,5 +31,6 @@ internal sealed record WorkloadTarget
     /// <summary>True with a quorum: no acknowledged write is lost and no read is stale. False: a key may go back to a state that it once had.</summary>
     public required bool KeepsAcknowledgedWrites { get; init; }
 
-    public bool MayEvict(bool hasExpiry) => Eviction is EvictionPolicy.AllKeysLru or EvictionPolicy.AllKeysRandom || (hasExpiry && Eviction == EvictionPolicy.VolatileLru);
+    public bool MayEvict(bool hasExpiry) =>
+        Eviction is EvictionPolicy.AllKeysLru or EvictionPolicy.AllKeysRandom || (hasExpiry && Eviction == EvictionPolicy.VolatileLru);
 }

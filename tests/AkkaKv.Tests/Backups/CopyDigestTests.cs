@@ -13,18 +13,22 @@ public sealed class CopyDigestTests
     private const string Pending = $"{Group};XREADGROUP GROUP g c STREAMS k >";
 
     private const string Unpacked =
-        "CONFIG SET hash-max-listpack-entries 0 set-max-intset-entries 0 set-max-listpack-entries 0 zset-max-listpack-entries 0 list-max-listpack-size 1 stream-node-max-entries 1 hll-sparse-max-bytes 0";
+        "CONFIG SET hash-max-listpack-entries 0 set-max-intset-entries 0 set-max-listpack-entries 0 zset-max-listpack-entries 0 list-max-listpack-size 1 "
+            + "stream-node-max-entries 1 hll-sparse-max-bytes 0";
 
     private static readonly string[] DistinctData =
     [
         "PING", "SET k a", "SET k b", "SET j a", "SELECT 1;SET k a", "SET k a EX 100", "SET k a EX 101", "PFADD k a", "PFADD k b",
         "RPUSH k a", "RPUSH k a 1", "RPUSH k 1 a", "RPUSH k a a", "SADD k a", "SADD k a 1", "SADD k 1 2", "SADD k 01 2",
-        "HSET k a 1", "HSET k 1 a", "HSET k ab c", "HSET k a bc", "HSET k a 1 b 2", "HSET k a 2 b 1", "HSET k a 1 b 2;HEXPIRE k 100 FIELDS 1 a", "HSET k a 1 b 2;HEXPIRE k 101 FIELDS 1 a",
+        "HSET k a 1", "HSET k 1 a", "HSET k ab c", "HSET k a bc", "HSET k a 1 b 2", "HSET k a 2 b 1", "HSET k a 1 b 2;HEXPIRE k 100 FIELDS 1 a",
+        "HSET k a 1 b 2;HEXPIRE k 101 FIELDS 1 a",
         "ZADD k 1 a", "ZADD k 1 b", "ZADD k 0.1 a inf b", "ZADD k inf a 0.1 b",
-        "XADD k 1 f v", "XADD k 2 f v", "XADD k 1 g v", "XADD k 1 f w", "XADD k 1 f v;XDEL k 1", "XADD k 1 f v;XSETID k 2", "XADD k 1 f v;XADD k 2 g 1 h 2;XADD k 3 f 3;XDEL k 1",
+        "XADD k 1 f v", "XADD k 2 f v", "XADD k 1 g v", "XADD k 1 f w", "XADD k 1 f v;XDEL k 1", "XADD k 1 f v;XSETID k 2",
+        "XADD k 1 f v;XADD k 2 g 1 h 2;XADD k 3 f 3;XDEL k 1",
         Group, $"{Group};XGROUP SETID k g 1", Pending, $"{Pending};XCLAIM k g other 0 1",
         "JSON.SET k $ [1]", "JSON.SET k $ [2]", "JSON.SET j $ [1]", "JSON.SET k $ [1];EXPIRE k 100", "BF.ADD k a", "BF.ADD k b", "CF.ADD k a", "CF.ADD k b",
-        "CMS.INITBYDIM k 9 2", "CMS.INITBYDIM k 9 2;CMS.INCRBY k a 1", "TOPK.RESERVE k 1", "TOPK.RESERVE k 2", "TDIGEST.CREATE k", "TDIGEST.CREATE k;TDIGEST.ADD k 1",
+        "CMS.INITBYDIM k 9 2", "CMS.INITBYDIM k 9 2;CMS.INCRBY k a 1", "TOPK.RESERVE k 1", "TOPK.RESERVE k 2", "TDIGEST.CREATE k",
+        "TDIGEST.CREATE k;TDIGEST.ADD k 1",
     ];
 
     [Fact]
@@ -47,7 +51,8 @@ public sealed class CopyDigestTests
     public void Allowed_differences_on_a_replica_do_not_change_the_digest(string one, string other) => Assert.Equal(Digest(one), Digest(other));
 
     [Fact]
-    public void Keys_in_the_slots_of_other_masters_do_not_count() => Assert.Equal(Digest("SET bar 1"), Digest("SET bar 1;SET foo 1", new SlotSet([new SlotRange(0, 8191)])));
+    public void Keys_in_the_slots_of_other_masters_do_not_count() =>
+        Assert.Equal(Digest("SET bar 1"), Digest("SET bar 1;SET foo 1", new SlotSet([new SlotRange(0, 8191)])));
 
     private static (string Text, long Keys) Digest(string commands, SlotSet? slots = null)
     {

@@ -65,7 +65,8 @@ public sealed class AuthorityRotationTests
 
         for (var round = 0; round < 2; round++)
         {
-            Assert.True(await CanTalkAsync(process.Tls, process.Tls, isClusterLink, alwaysResumes: true).WaitAsync(Deadline), $"an application of the same issuer, round {round}");
+            Assert.True(await CanTalkAsync(process.Tls, process.Tls, isClusterLink, alwaysResumes: true).WaitAsync(Deadline),
+                $"an application of the same issuer, round {round}");
         }
     }
 

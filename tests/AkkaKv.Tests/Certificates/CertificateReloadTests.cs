@@ -125,7 +125,8 @@ public sealed class CertificateReloadTests : IDisposable
         File.AppendAllLines(_process.Files.CertFile, ["", File.ReadAllText(intermediate.CaFile)]);
         _process.Poll();
 
-        Assert.Equal([("server", 5), ("authority", 30)], _process.Report.Certificates.Select(found => (found.Kind, (int)Math.Round((found.ExpiresAt - DateTimeOffset.UtcNow).TotalDays))));
+        Assert.Equal([("server", 5), ("authority", 30)],
+            _process.Report.Certificates.Select(found => (found.Kind, (int)Math.Round((found.ExpiresAt - DateTimeOffset.UtcNow).TotalDays))));
     }
 
     [Theory]

@@ -22,11 +22,18 @@ internal sealed class WatchedCertificates : ILog, IDisposable
     public WatchedCertificates(TestAuthority authority, bool startsWithoutTls = false)
     {
         var password = new SecretFile("akkakv.tls.key-password", Write("password", ""));
-        Files = new TlsSettings { CertFile = Write("crt", ""), KeyFile = Write("key", ""), CaFile = Write("ca", ""), KeyPasswordSource = new KeyPasswordSource(password.Secret, "") };
+        Files = new TlsSettings
+        {
+            CertFile = Write("crt", ""),
+            KeyFile = Write("key", ""),
+            CaFile = Write("ca", ""),
+            KeyPasswordSource = new KeyPasswordSource(password.Secret, ""),
+        };
         Install(authority.Node);
         Trust(authority);
         Tls = new TlsContext(startsWithoutTls ? new TlsSettings() : Files);
-        _reloader = new CertificateReloader(Tls, [password], new FileWatcher(Machine.Real.Disk, _machine), _machine.Machine with { Workers = new ManualWorkers() }, this);
+        _reloader = new CertificateReloader(
+            Tls, [password], new FileWatcher(Machine.Real.Disk, _machine), _machine.Machine with { Workers = new ManualWorkers() }, this);
         _reloader.Start();
     }
 
@@ -48,7 +55,8 @@ internal sealed class WatchedCertificates : ILog, IDisposable
         File.Copy(issued.KeyFile, Files.KeyFile, overwrite: true);
     }
 
-    public void Trust(params TestAuthority[] authorities) => File.WriteAllLines(Files.CaFile, authorities.Select(authority => File.ReadAllText(authority.CaFile)));
+    public void Trust(params TestAuthority[] authorities) =>
+        File.WriteAllLines(Files.CaFile, authorities.Select(authority => File.ReadAllText(authority.CaFile)));
 
     /// <summary>Polls until changed files have been applied, and refused ones tried again.</summary>
     public void Poll(TimeSpan after = default)

@@ -27,7 +27,8 @@ public sealed class AofCommandTests : IDisposable
     {
         _node.Replication.IsReplica = true;
         Assert.Equal(
-            "(error) ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just local and are not propagated.", _node.Line("WAITAOF 0 0 0"));
+            "(error) ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just local and are not propagated.",
+            _node.Line("WAITAOF 0 0 0"));
     }
 
     [Fact]
@@ -98,7 +99,8 @@ public sealed class AofCommandTests : IDisposable
         Assert.Equal("(error) MISCONF Errors writing to the AOF file: No space left on device", _node.Line("SET a b"));
         Assert.Equal("(error) MISCONF Errors writing to the AOF file: No space left on device", _node.Line("PING"));
         Assert.Equal("(nil)", _node.Line("GET a"));
-        Assert.StartsWith("(error) MISCONF Errors writing to the AOF file: No space left on device script: ", _node.Ask("EVAL", "return redis.call('SET', 'a', 'b')", "0"));
+        Assert.StartsWith(
+            "(error) MISCONF Errors writing to the AOF file: No space left on device script: ", _node.Ask("EVAL", "return redis.call('SET', 'a', 'b')", "0"));
         _node.Server.AofWriteError = null;
         Assert.Equal("OK", _node.Line("SET a b"));
     }

@@ -38,7 +38,8 @@ public sealed class BuiltInModuleTests : IDisposable
         Assert.Equal(["ft"], Families("search"));
         Assert.Empty(Families("timeseries"));
 
-        IEnumerable<string> Families(string module) => _node.Do("COMMAND", "LIST", "FILTERBY", "MODULE", module).Items.Select(name => name.Text.Split('.')[0]).Distinct();
+        IEnumerable<string> Families(string module) =>
+            _node.Do("COMMAND", "LIST", "FILTERBY", "MODULE", module).Items.Select(name => name.Text.Split('.')[0]).Distinct();
     }
 
     [Fact]

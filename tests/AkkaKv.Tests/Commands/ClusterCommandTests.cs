@@ -130,7 +130,8 @@ public sealed class ClusterCommandTests : IDisposable
         Assert.Equal("(error) MOVED 12182 c.example:7003", _node.Line("GET foo"));
         Assert.Equal("(error) MOVED 7365 10.0.0.2:7002", _node.Line("GET c"));
         Assert.Contains($"[\"c.example\", (integer) 7003, \"{id}\", [\"ip\", \"10.0.0.3\"]]", _node.Line("CLUSTER SLOTS"), StringComparison.Ordinal);
-        Assert.Contains("\"ip\", \"10.0.0.3\", \"endpoint\", \"c.example\", \"hostname\", \"c.example\"", _node.Line("CLUSTER SHARDS"), StringComparison.Ordinal);
+        Assert.Contains(
+            "\"ip\", \"10.0.0.3\", \"endpoint\", \"c.example\", \"hostname\", \"c.example\"", _node.Line("CLUSTER SHARDS"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -196,8 +197,10 @@ public sealed class ClusterCommandTests : IDisposable
     {
         Assert.Equal("(integer) 1", _node.Ask("EVAL", "return redis.call('INCR', KEYS[1])", "1", "hello"));
         Assert.Equal("(error) MOVED 12182 10.0.0.3:7003", _node.Ask("EVAL", "return 1", "1", "foo"));
-        Assert.StartsWith("(error) ERR Script attempted to access a non local key in a cluster node", _node.Ask("EVAL", "return redis.call('GET', 'foo')", "1", "hello"));
-        Assert.StartsWith("(error) ERR Script attempted to access keys that do not hash to the same slot", _node.Ask("EVAL", "#!lua\nreturn redis.call('GET', 'bar')", "1", "hello"));
+        Assert.StartsWith(
+            "(error) ERR Script attempted to access a non local key in a cluster node", _node.Ask("EVAL", "return redis.call('GET', 'foo')", "1", "hello"));
+        Assert.StartsWith("(error) ERR Script attempted to access keys that do not hash to the same slot",
+            _node.Ask("EVAL", "#!lua\nreturn redis.call('GET', 'bar')", "1", "hello"));
     }
 
     [Fact]

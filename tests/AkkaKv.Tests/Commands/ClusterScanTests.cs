@@ -52,7 +52,8 @@ public sealed class ClusterScanTests : IDisposable
                 {
                     int first = random.Next(KeySlot.Count);
                     SlotRange owned = _map.RangesOf(_map.OwnerOf(first)!).First(range => range.Last >= first);
-                    Move(random.Next(2) == 0 ? owned : owned with { First = first }, _map.Shards.Where(shard => shard != _map.OwnerOf(first)).ElementAt(random.Next(2)));
+                    Move(random.Next(2) == 0 ? owned : owned with { First = first },
+                        _map.Shards.Where(shard => shard != _map.OwnerOf(first)).ElementAt(random.Next(2)));
                 }
             });
 

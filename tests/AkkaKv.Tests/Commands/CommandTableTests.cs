@@ -67,7 +67,8 @@ public sealed class CommandTableTests
     [InlineData("set", "<key> <value> [NX | XX | IFEQ <ifeq-value> | IFNE <ifne-value> | IFDEQ <ifdeq-digest> | IFDNE <ifdne-digest>] [GET] "
         + "[EX <seconds> | PX <milliseconds> | EXAT <unix-time-seconds> | PXAT <unix-time-milliseconds> | KEEPTTL]")]
     [InlineData("xread", "[COUNT <count>] [BLOCK <milliseconds>] STREAMS <key> ... <id> ...")]
-    [InlineData("geosearch", "<key> [FROMMEMBER <member> | FROMLONLAT <longitude> <latitude>] (BYRADIUS <radius> (M | KM | FT | MI) | BYBOX <width> <height> (M | KM | FT | MI) | BYPOLYGON <num_vertices> <longitude> <latitude> ...) "
+    [InlineData("geosearch", "<key> [FROMMEMBER <member> | FROMLONLAT <longitude> <latitude>] (BYRADIUS <radius> (M | KM | FT | MI) | BYBOX <width> <height> "
+        + "(M | KM | FT | MI) | BYPOLYGON <num_vertices> <longitude> <latitude> ...) "
         + "[ASC | DESC] [COUNT <count> [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]")]
     [InlineData("client|setinfo", "(LIB-NAME <libname> | LIB-VER <libver>)")]
     public void Arguments_are_shown_as_people_write_them(string name, string usage) =>
@@ -97,7 +98,8 @@ public sealed class CommandTableTests
         ];
         foreach (CommandRow row in Table.RowsAndSubcommands.Where(row => row.Has(CommandFlags.Write | CommandFlags.ReadOnly)))
         {
-            Assert.True(row.Keys.Count > 0 || row.Module == BuiltInModule.Search || withoutKeys.Contains(row.FullName), row.FullName + " has no key specification");
+            Assert.True(
+                row.Keys.Count > 0 || row.Module == BuiltInModule.Search || withoutKeys.Contains(row.FullName), row.FullName + " has no key specification");
         }
     }
 

@@ -33,10 +33,14 @@ public sealed class ConfigCommandTests : IDisposable
     [InlineData("CONFIG SET maxmemory abc", "(error) ERR CONFIG SET failed (possibly related to argument 'maxmemory') - argument must be a memory value")]
     [InlineData("CONFIG SET databases 3", "(error) ERR CONFIG SET failed (possibly related to argument 'databases') - can't set immutable config")]
     [InlineData("CONFIG SET timeout 1 timeout 2", "(error) ERR CONFIG SET failed (possibly related to argument 'timeout') - duplicate parameter")]
-    [InlineData("CONFIG SET replica-read-only maybe", "(error) ERR CONFIG SET failed (possibly related to argument 'replica-read-only') - argument must be 'yes' or 'no'")]
-    [InlineData("CONFIG SET timeout -1", "(error) ERR CONFIG SET failed (possibly related to argument 'timeout') - argument must be between 0 and 2147483647 inclusive")]
-    [InlineData("CONFIG SET notify-keyspace-events Q", "(error) ERR CONFIG SET failed (possibly related to argument 'notify-keyspace-events') - Invalid event class character. Use 'Ag$lshzxeKEtmdn'.")]
-    [InlineData("CONFIG SET client-output-buffer-limit x", "(error) ERR CONFIG SET failed (possibly related to argument 'client-output-buffer-limit') - Wrong number of arguments in buffer limit configuration.")]
+    [InlineData("CONFIG SET replica-read-only maybe",
+        "(error) ERR CONFIG SET failed (possibly related to argument 'replica-read-only') - argument must be 'yes' or 'no'")]
+    [InlineData("CONFIG SET timeout -1",
+        "(error) ERR CONFIG SET failed (possibly related to argument 'timeout') - argument must be between 0 and 2147483647 inclusive")]
+    [InlineData("CONFIG SET notify-keyspace-events Q",
+        "(error) ERR CONFIG SET failed (possibly related to argument 'notify-keyspace-events') - Invalid event class character. Use 'Ag$lshzxeKEtmdn'.")]
+    [InlineData("CONFIG SET client-output-buffer-limit x",
+        "(error) ERR CONFIG SET failed (possibly related to argument 'client-output-buffer-limit') - Wrong number of arguments in buffer limit configuration.")]
     public void CONFIG_errors_are_those_of_Redis(string request, string expected) => Assert.Equal(expected, _node.Line(request));
 
     [Fact]
@@ -75,7 +79,8 @@ public sealed class ConfigCommandTests : IDisposable
         Assert.Equal("[\"activerehashing\", \"no\"]", _node.Line("CONFIG GET activerehashing"));
         Assert.Equal("OK", _node.Line("CONFIG SET oom-score-adj no"));
         Assert.Equal(
-            "(error) ERR CONFIG SET failed (possibly related to argument 'oom-score-adj') - it is always 'no' here", _node.Line("CONFIG SET oom-score-adj yes"));
+            "(error) ERR CONFIG SET failed (possibly related to argument 'oom-score-adj') - it is always 'no' here",
+            _node.Line("CONFIG SET oom-score-adj yes"));
     }
 
     [Fact]

@@ -16,7 +16,9 @@ public sealed class EngineAllocationTests : IDisposable
     [Fact]
     public void A_command_allocates_nothing_on_its_way_through_the_engine()
     {
-        byte[] bytes = "*1\r\n$4\r\nPING\r\n*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n*1\r\n$6\r\nDBSIZE\r\n*3\r\n$3\r\nSET\r\n$1\r\na\r\n$5\r\nhello\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\n"u8.ToArray();
+        byte[] bytes =
+            ("*1\r\n$4\r\nPING\r\n*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n*1\r\n$6\r\nDBSIZE\r\n"u8
+                + "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$5\r\nhello\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\n"u8).ToArray();
         var parser = new RequestParser();
         var batch = new RequestBatch();
         void Round()

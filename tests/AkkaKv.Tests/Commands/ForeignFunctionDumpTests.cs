@@ -7,7 +7,8 @@ namespace AkkaKv.Tests.Commands;
 public sealed class ForeignFunctionDumpTests
 {
     /// <summary>A library as Valkey 9.1 dumps it.</summary>
-    private const string ValkeyDump = "F53823216C7561206E616D653D6C0A72656469732E72656769737465725F66756E6374696F6E282766272C66756E6374696F6E282920656E642950004C47506B75132E89";
+    private const string ValkeyDump =
+        "F53823216C7561206E616D653D6C0A72656469732E72656769737465725F66756E6374696F6E282766272C66756E6374696F6E282920656E642950004C47506B75132E89";
 
     [Fact]
     public void Replicas_get_a_payload_of_the_version_that_all_servers_read()

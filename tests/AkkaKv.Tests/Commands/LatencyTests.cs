@@ -48,11 +48,13 @@ public sealed class LatencyTests : IDisposable
         _node.Server.NanosecondsPerLook = 9_000_000;
         _node.Line("KEYS *");
         _node.Server.NanosecondsPerLook = 1000;
-        Assert.Equal("""[["command", (integer) 1700000010, (integer) 9, (integer) 9], ["fast-command", (integer) 1700000000, (integer) 7, (integer) 7]]""", _node.Line("LATENCY LATEST"));
+        Assert.Equal("""[["command", (integer) 1700000010, (integer) 9, (integer) 9], ["fast-command", (integer) 1700000000, (integer) 7, (integer) 7]]""",
+            _node.Line("LATENCY LATEST"));
         Assert.Equal("[[(integer) 1700000000, (integer) 7], [(integer) 1700000010, (integer) 9]]", _node.Line("LATENCY HISTORY command"));
         Assert.Contains("command - high 9 ms, low 7 ms (all time high 9 ms)", _node.Line("LATENCY GRAPH command"), StringComparison.Ordinal);
         Assert.Contains("command: 2 samples, 8 ms on average", _node.Line("LATENCY DOCTOR"), StringComparison.Ordinal);
-        Assert.Contains("\"keys\", {\"calls\", (integer) 2", _node.Line("LATENCY HISTOGRAM keys nosuch").Replace("[\"calls\"", "{\"calls\"", StringComparison.Ordinal), StringComparison.Ordinal);
+        Assert.Contains("\"keys\", {\"calls\", (integer) 2",
+            _node.Line("LATENCY HISTOGRAM keys nosuch").Replace("[\"calls\"", "{\"calls\"", StringComparison.Ordinal), StringComparison.Ordinal);
         Assert.Equal("(integer) 1", _node.Line("LATENCY RESET command nosuch"));
         Assert.Equal("(integer) 1", _node.Line("LATENCY RESET"));
         Assert.Equal("[]", _node.Line("LATENCY LATEST"));

@@ -169,7 +169,13 @@ public sealed class MemoryReportTests : IDisposable
         }
 
         Assert.Contains("Memory was at 21.0", _node.Do("MEMORY", "DOCTOR").Text);
-        _node.Replication.Facts = _node.Replication.Facts with { BacklogActive = true, BacklogSize = 1000, BufferBytes = 30_000_000, Replicas = [new ReplicaFacts("h", 1, "online", 0, 9)] };
+        _node.Replication.Facts = _node.Replication.Facts with
+        {
+            BacklogActive = true,
+            BacklogSize = 1000,
+            BufferBytes = 30_000_000,
+            Replicas = [new ReplicaFacts("h", 1, "online", 0, 9)],
+        };
         Assert.Contains("wait for replicas that lag", _node.Do("MEMORY", "DOCTOR").Text);
     }
 

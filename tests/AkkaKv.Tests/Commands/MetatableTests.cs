@@ -11,12 +11,14 @@ public sealed class MetatableTests : IDisposable
 
     [Theory]
     [InlineData("return #setmetatable({1,2}, {__len = function() return 7 end})", "(integer) 2")]
-    [InlineData("local t = setmetatable({1,2,3}, {__len = function() return 1 end}) return {table.remove(t), #t, table.getn(t)}", "[(integer) 3, (integer) 2, (integer) 2]")]
+    [InlineData("local t = setmetatable({1,2,3}, {__len = function() return 1 end}) return {table.remove(t), #t, table.getn(t)}",
+        "[(integer) 3, (integer) 2, (integer) 2]")]
     [InlineData("local x; return {#x, '__len'}", "(error) ERR user_script:1: attempt to get length of local 'x' (a nil value) script: ")]
     public void The_length_of_a_table_is_its_own(string script, string expected) => Answers(expected, script);
 
     [Theory]
-    [InlineData("local n = 0 for i in ipairs(setmetatable({}, {__index = function(t, i) if i < 4 then return i end end})) do n = n + 1 end return n", "(integer) 0")]
+    [InlineData(
+        "local n = 0 for i in ipairs(setmetatable({}, {__index = function(t, i) if i < 4 then return i end end})) do n = n + 1 end return n", "(integer) 0")]
     [InlineData("return {unpack(setmetatable({}, {__index = function(t, i) return i end}), 1, 3)}", "[]")]
     [InlineData("return table.concat(setmetatable({1, 2}, {__index = function() return 'x' end}), ',')", "\"1,2\"")]
     [InlineData("local t = setmetatable({}, {__newindex = function() end}) table.insert(t, 5) table.insert(t, 1, 4) return t", "[(integer) 4, (integer) 5]")]
@@ -33,7 +35,8 @@ public sealed class MetatableTests : IDisposable
     [InlineData("a <= 1", "(error) ERR user_script:1: attempt to compare table with number script: ")]
     public void Without_a_le_metamethod_less_or_equal_means_not_greater(string comparison, string expected) => Answers(
         expected,
-        $"local m = {{__lt = function(a, b) return a.v < b.v end}} local a, b = setmetatable({{v = 1}}, m), setmetatable({{v = 2}}, m) return tostring({comparison})");
+        $"local m = {{__lt = function(a, b) return a.v < b.v end}} local a, b = setmetatable({{v = 1}}, m), setmetatable({{v = 2}}, "
+            + $"m) return tostring({comparison})");
 
     [Fact]
     public void Tables_are_equal_only_by_a_function_that_both_have()

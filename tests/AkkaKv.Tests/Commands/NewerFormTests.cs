@@ -5,7 +5,9 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Commands on strings and hashes that Redis 7.0 does not have: what a master propagates, and what a replica accepts. The clock is fixed at 1700000000000.</summary>
+/// <summary>
+/// Commands on strings and hashes that Redis 7.0 does not have: what a master propagates, and what a replica accepts. The clock is fixed at 1700000000000.
+/// </summary>
 public sealed class NewerFormTests : IDisposable
 {
     private readonly TestNode _node = new();

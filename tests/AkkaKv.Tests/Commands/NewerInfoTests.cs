@@ -22,7 +22,8 @@ public sealed class NewerInfoTests
         node.Line("CLIENT PAUSE 300 WRITE");
         string[] expected =
         [
-            "watching_clients:2", "total_watched_keys:3", "pubsub_clients:1", "total_blocking_keys:3", "total_blocking_keys_on_nokey:1", "availability_zone:north", "acl_access_denied_auth:1",
+            "watching_clients:2", "total_watched_keys:3", "pubsub_clients:1", "total_blocking_keys:3", "total_blocking_keys_on_nokey:1",
+            "availability_zone:north", "acl_access_denied_auth:1",
             "paused_reason:client_pause", "paused_actions:write", "paused_timeout_milliseconds:300",
         ];
         Assert.Empty(expected.Except(node.Do("INFO").Text.Split("\r\n")));

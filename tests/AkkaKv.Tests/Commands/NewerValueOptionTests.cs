@@ -37,7 +37,8 @@ public sealed class NewerValueOptionTests
     public void A_newer_option_is_served_at_the_default_version(string command, string items)
     {
         using TestNode node = Prepared(RedisVersion.Redis70);
-        Assert.Equal(items, string.Join(' ', node.Do(command.Split(' ')).Items.Select(item => item.ToString().Replace("(integer) ", "", StringComparison.Ordinal).Trim('"'))));
+        Assert.Equal(items,
+            string.Join(' ', node.Do(command.Split(' ')).Items.Select(item => item.ToString().Replace("(integer) ", "", StringComparison.Ordinal).Trim('"'))));
     }
 
     [Theory]
@@ -78,7 +79,8 @@ public sealed class NewerValueOptionTests
     private static TestNode Prepared(RedisVersion version)
     {
         TestNode node = new(new ServerSettings { RedisVersion = version });
-        foreach (string line in (string[])["MSET x a y !", "ZADD z 0.1 a 2 b", "HSET h f v", "RPUSH l a", "SADD s a", "GEOADD g 13.361389 38.115556 Palermo 15.087269 37.502669 Catania"])
+        foreach (string line in (string[])["MSET x a y !", "ZADD z 0.1 a 2 b", "HSET h f v", "RPUSH l a", "SADD s a",
+            "GEOADD g 13.361389 38.115556 Palermo 15.087269 37.502669 Catania"])
         {
             node.Line(line);
         }

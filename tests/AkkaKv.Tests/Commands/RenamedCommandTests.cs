@@ -28,14 +28,18 @@ public sealed class RenamedCommandTests : IDisposable
     private static string[] Dialogue =>
     [
         "put a 1", "SET a 1", "FETCH a", "get a", "get a 5", "getset a 6", "fetch", "PUT a", "flushall", "Flushall async", "put b 2 px 0",
-        "config get hz", "CFG-SECRET get hz", "cfg-secret", "cfg-secret nosuch", "cfg-secret get", "Cfg-Secret resetstat now", "cfg-secret set hz", "slow what", "slow get 1 2",
+        "config get hz", "CFG-SECRET get hz", "cfg-secret", "cfg-secret nosuch", "cfg-secret get", "Cfg-Secret resetstat now", "cfg-secret set hz", "slow what",
+        "slow get 1 2",
         "scripts what", "scripts load", "scripts exists a", "groups what", "groups create s g $",
         "command count", "command info fetch", "command info set", "command info flushall", "command info config|get", "command info cfg-secret|get",
-        "command list filterby pattern fetch*", "command list filterby pattern getset", "command list filterby pattern flusha*", "command list filterby pattern config|get",
+        "command list filterby pattern fetch*", "command list filterby pattern getset", "command list filterby pattern flusha*",
+        "command list filterby pattern config|get",
         "command getkeys fetch a", "command getkeys getset a b", "command getkeys get a b", "command getkeys put a b",
-        "acl setuser bob on nopass ~* +get -config|get", "acl setuser bob +fetch", "acl setuser bob +cfg-secret|get", "acl list", "acl dryrun bob fetch a", "acl dryrun bob get a",
+        "acl setuser bob on nopass ~* +get -config|get", "acl setuser bob +fetch", "acl setuser bob +cfg-secret|get", "acl list", "acl dryrun bob fetch a",
+        "acl dryrun bob get a",
         "acl dryrun bob get a b", "acl dryrun bob getset a b", "acl dryrun bob cfg-secret get a", "acl setuser bob +flushall", "acl what", "acl genpass 1 2",
-        "run return(redis.call('fetch','a')) 0", "run return(redis.call('get','a','c')) 0", "run return(redis.acl_check_cmd('fetch','a')) 0", "eval return(1) 0",
+        "run return(redis.call('fetch','a')) 0", "run return(redis.call('get','a','c')) 0", "run return(redis.acl_check_cmd('fetch','a')) 0",
+        "eval return(1) 0",
         "multi", "fetch a", "put a 3", "cfg-secret get hz", "exec", "multi", "fetch a", "config get hz", "exec",
         "latency histogram getdel nosuch", "client info2", "fetch a",
     ];
@@ -90,7 +94,8 @@ public sealed class RenamedCommandTests : IDisposable
     [Fact]
     public void Replicas_and_files_get_the_commands_by_their_own_names()
     {
-        foreach (string line in (string[])["put a 1", "groups create s g $ MKSTREAM", "say news hello", "multi", "put b 2", "incr b", "exec", "run redis.call('put','c','3') 0", "get a 4"])
+        foreach (string line in (string[])["put a 1", "groups create s g $ MKSTREAM", "say news hello", "multi", "put b 2", "incr b", "exec",
+            "run redis.call('put','c','3') 0", "get a 4"])
         {
             _node.Line(line);
         }
@@ -157,7 +162,8 @@ public sealed class RenamedCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("AUTH secret", "(error) ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?")]
+    [InlineData(
+        "AUTH secret", "(error) ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?")]
     [InlineData("REPLCONF listening-port 1", "OK")]
     [InlineData("CLIENT ROUTED 1000", "OK")]
     [InlineData("CLIENT ID", "(error) ERR unknown command 'CLIENT', with args beginning with: 'ID' ")]

@@ -3,7 +3,9 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>The first line of scripts and libraries, what follows from it, and when functions may be registered. Every reply is redis-server 7.0.15's.</summary>
+/// <summary>
+/// The first line of scripts and libraries, what follows from it, and when functions may be registered. Every reply is redis-server 7.0.15's.
+/// </summary>
 public sealed class ScriptHeaderTests : IDisposable
 {
     private readonly TestNode _node = new();

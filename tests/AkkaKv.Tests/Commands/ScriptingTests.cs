@@ -142,5 +142,6 @@ public sealed class ScriptingTests : IDisposable
     [InlineData("tostring(-2 % 2)", "0")]
     [InlineData("'k' .. -7 % 7 .. 5 % 3 * 2 % 3", "k01")]
     [InlineData("tostring(#KEYS % 4 % 3 + 2 ^ 2 % 3)", "1")]
-    public void A_modulus_is_never_a_negative_zero(string expression, string expected) => Assert.Equal($"\"{expected}\"", _node.Ask("EVAL", "return " + expression, "0"));
+    public void A_modulus_is_never_a_negative_zero(string expression, string expected) =>
+        Assert.Equal($"\"{expected}\"", _node.Ask("EVAL", "return " + expression, "0"));
 }

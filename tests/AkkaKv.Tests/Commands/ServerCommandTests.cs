@@ -128,7 +128,8 @@ public sealed class ServerCommandTests : IDisposable
             sections);
         string[] fields =
         [
-            "redis_version:7.0.15", "redis_mode:standalone", "process_id:4711", "tcp_port:7001", "uptime_in_seconds:10", "connected_clients:1", "maxclients:10000",
+            "redis_version:7.0.15", "redis_mode:standalone", "process_id:4711", "tcp_port:7001", "uptime_in_seconds:10", "connected_clients:1",
+            "maxclients:10000",
             "maxmemory_policy:noeviction", "loading:0", "rdb_last_save_time:1699999990", "aof_enabled:0", "total_connections_received:1",
             "total_net_input_bytes:1000", "expired_keys:0", "role:master", "connected_slaves:0", "master_failover_state:no-failover",
             "used_cpu_user:1.500000", "errorstat_ERR:count=1", "cluster_enabled:0", "db0:keys=1,expires=1,avg_ttl=1000",
@@ -191,7 +192,8 @@ public sealed class ServerCommandTests : IDisposable
     public void COMMAND_describes_the_table()
     {
         Assert.Equal(
-            "[[\"ping\", (integer) -1, [fast], (integer) 0, (integer) 0, (integer) 0, [@fast, @connection], [\"request_policy:all_shards\", \"response_policy:all_succeeded\"], [], []]]", _node.Line("COMMAND INFO ping"));
+            "[[\"ping\", (integer) -1, [fast], (integer) 0, (integer) 0, (integer) 0, [@fast, @connection], [\"request_policy:all_shards\", "
+                + "\"response_policy:all_succeeded\"], [], []]]", _node.Line("COMMAND INFO ping"));
         Assert.Equal("[(nil), (nil)]", _node.Line("COMMAND INFO nope sentinel"));
         RespValue ranges = _node.Do("COMMAND", "INFO", "get", "mset", "rename", "bitop");
         Assert.Equal(["1 1 1", "1 -1 2", "1 2 1", "2 -1 1"], ranges.Items.Select(info => $"{info[3].Text} {info[4].Text} {info[5].Text}"));
@@ -241,7 +243,8 @@ public sealed class ServerCommandTests : IDisposable
         RespValue log = _node.Do("SLOWLOG", "GET");
         Assert.Equal(2, log.Items.Count);
         Assert.Equal(
-            $"[(integer) 1, (integer) 1700000000, (integer) 1500000, [\"DEBUG\", \"SLEEP\", \"1.5\"], \"{_node.Client.Session.Address}\", \"\"]", log[0].ToString());
+            $"[(integer) 1, (integer) 1700000000, (integer) 1500000, [\"DEBUG\", \"SLEEP\", \"1.5\"], \"{_node.Client.Session.Address}\", \"\"]",
+            log[0].ToString());
         Assert.Equal("OK", _node.Line("SLOWLOG RESET"));
         Assert.Equal("(integer) 0", _node.Line("SLOWLOG LEN"));
     }

@@ -55,7 +55,8 @@ public sealed class ShardSettingsTests : IDisposable
         Assert.Contains("user app on", replica.Line("ACL LIST"));
         replica.Replication.IsReplica = false;
         replica.Engine.Events.ReplicaAttached();
-        Assert.Equal(["CONFIG SET notify-keyspace-events KEA", "ACL SETUSER app reset on"], replica.Replication.TakePropagated().Select(sent => sent.Split(" sanitize")[0]));
+        Assert.Equal(["CONFIG SET notify-keyspace-events KEA", "ACL SETUSER app reset on"],
+            replica.Replication.TakePropagated().Select(sent => sent.Split(" sanitize")[0]));
     }
 
     [Fact]

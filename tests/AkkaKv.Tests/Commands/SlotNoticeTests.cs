@@ -112,7 +112,8 @@ public sealed class SlotNoticeTests : IDisposable
     [Theory]
     [InlineData("CLIENT MAINT_NOTIFICATIONS MAYBE", "ERR syntax error")]
     [InlineData("CLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type", "ERR syntax error")]
-    [InlineData("CLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type nowhere", "ERR the endpoint type is one of internal-ip, external-ip, internal-fqdn, external-fqdn and none")]
+    [InlineData("CLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type nowhere",
+        "ERR the endpoint type is one of internal-ip, external-ip, internal-fqdn, external-fqdn and none")]
     public void Nonsense_is_refused(string request, string error) => Assert.Equal($"(error) {error}", _client.Line(request));
 
     [Fact]

@@ -225,6 +225,7 @@ public sealed class SuccessorRequestTests : IDisposable
         byte[] bytes = requests.ToArray();
         var batch = new AkkaKv.Protocol.RequestBatch();
         new AkkaKv.Protocol.RequestParser().Parse(bytes, 0, bytes.Length, batch, out _);
-        return [.. Enumerable.Range(0, batch.Count).Select(number => string.Join(' ', Enumerable.Range(0, batch[number].Count).Select(argument => Encoding.UTF8.GetString(batch[number][argument]))))];
+        return [.. Enumerable.Range(0, batch.Count)
+            .Select(number => string.Join(' ', Enumerable.Range(0, batch[number].Count).Select(argument => Encoding.UTF8.GetString(batch[number][argument]))))];
     }
 }

@@ -175,7 +175,8 @@ public class LeaseGrantorTests
     [Fact]
     public void A_sentinel_that_does_not_know_the_end_of_an_election_may_have_promised_itself_to_the_winner()
     {
-        var probe = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered() with { CurrentEpoch = 4, Leader = "s2", LeaderEpoch = 4 });
+        var probe = new MonitorProbe(
+            voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered() with { CurrentEpoch = 4, Leader = "s2", LeaderEpoch = 4 });
         probe.Connect();
 
         Ask(probe, "a", MonitorProbe.Master);
@@ -266,7 +267,8 @@ public class LeaseGrantorTests
     private static void Lead(MonitorProbe probe, string leader, long epoch, HostPort successor)
     {
         probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", leader, epoch, 0) { SparesLease = true }));
-        probe.Feed(new PeerMessageArrived(Hello(leader, MonitorProbe.Master, 0) with { Phase = FailoverPhase.Leading, FailoverEpoch = epoch, Successor = successor }));
+        probe.Feed(
+            new PeerMessageArrived(Hello(leader, MonitorProbe.Master, 0) with { Phase = FailoverPhase.Leading, FailoverEpoch = epoch, Successor = successor }));
     }
 
     private static SentinelHello Hello(string sender, HostPort master, long configEpoch) => new(

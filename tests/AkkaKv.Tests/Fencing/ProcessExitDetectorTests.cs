@@ -57,7 +57,8 @@ public sealed class ProcessExitDetectorTests : IBeacons
         _state = BeaconState.Absent;
         _probe.Feed(new LeaseMessageArrived(Request));
         _probe.Feed(new PeerMessageArrived(
-            new SentinelHello("mymaster", "s3", new HostPort("127.0.0.1", 26003), 0, MonitorProbe.Master, 0, true, "", 0, FailoverPhase.None, 0) { EndedRunId = ended }));
+            new SentinelHello("mymaster", "s3", new HostPort("127.0.0.1", 26003), 0, MonitorProbe.Master, 0, true, "", 0, FailoverPhase.None,
+                0) { EndedRunId = ended }));
 
         Assert.Equal(votes, Votes());
     }
@@ -107,5 +108,6 @@ public sealed class ProcessExitDetectorTests : IBeacons
     }
 
     private bool Votes() =>
-        _probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", "s2", 5, 0))).Effects.OfType<TellPeer>().Any(tell => tell.Message is VoteReply { Leader: "s2" });
+        _probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", "s2", 5, 0))).Effects.OfType<TellPeer>()
+            .Any(tell => tell.Message is VoteReply { Leader: "s2" });
 }

@@ -10,14 +10,17 @@ internal sealed class ClusterFactsBuilder
 
     private readonly ProcessOutlook[] _sentinels = [.. Three.Select(i => new ProcessOutlook($"id{i}", $"s{i}", $"s{i}:26379", $"z{i}"))];
     private readonly HashSet<int> _deadSentinels = [];
-    private readonly List<InstanceOutlook> _nodes = [.. Three.Select(i => new InstanceOutlook($"n{i}:6379", i == 0, "ok", 0) { Info = "", IsConnected = true, IsPromotable = i > 0 })];
+    private readonly List<InstanceOutlook> _nodes =
+        [.. Three.Select(i => new InstanceOutlook($"n{i}:6379", i == 0, "ok", 0) { Info = "", IsConnected = true, IsPromotable = i > 0 })];
     private readonly List<Func<SentinelOutlook, SentinelOutlook>> _changes = [];
 
     public ClusterFactsBuilder()
     {
         foreach (var i in Three)
         {
-            Info(i, $"availability_zone:z{i}|loading:0|used_memory:1000|maxmemory:0|maxmemory_policy:noeviction|db0:keys=7,expires=0|role:slave|master_link_status:up").Standing(i, "whole=1");
+            Info(
+                i, $"availability_zone:z{i}|loading:0|used_memory:1000|maxmemory:0|maxmemory_policy:noeviction|db0:keys=7,expires=0|role:slave|"
+                    + $"master_link_status:up").Standing(i, "whole=1");
         }
 
         Info(0, "role:master|write_lease:held|quorum_serving:1|quorum_nodes_present:3/3");
@@ -26,14 +29,18 @@ internal sealed class ClusterFactsBuilder
     public NodeReport Own { get; private set; } = new();
 
     /// <summary>Overrides lines of a node's INFO.</summary>
-    public ClusterFactsBuilder Info(int node, string lines) => Node(node, seen => seen with { Info = ObservedNode.Excerpt($"{lines.Replace("|", "\r\n", StringComparison.Ordinal)}\r\n{seen.Info}") });
+    public ClusterFactsBuilder Info(int node, string lines) =>
+        Node(node, seen => seen with { Info = ObservedNode.Excerpt($"{lines.Replace("|", "\r\n", StringComparison.Ordinal)}\r\n{seen.Info}") });
 
-    public ClusterFactsBuilder Standing(int node, string flags) => Info(node, $"quorum_standing:epoch=1,{flags},name=n{node}:6379,members=n0:6379 n1:6379 n2:6379");
+    public ClusterFactsBuilder Standing(int node, string flags) =>
+        Info(node, $"quorum_standing:epoch=1,{flags},name=n{node}:6379,members=n0:6379 n1:6379 n2:6379");
 
-    public ClusterFactsBuilder WithoutQuorum() => Info(0, "quorum_standing:|quorum_serving:|quorum_nodes_present:").Info(1, "quorum_standing:").Info(2, "quorum_standing:");
+    public ClusterFactsBuilder WithoutQuorum() =>
+        Info(0, "quorum_standing:|quorum_serving:|quorum_nodes_present:").Info(1, "quorum_standing:").Info(2, "quorum_standing:");
 
     public ClusterFactsBuilder Kill(int node) =>
-        Node(node, seen => seen with { State = "down", IsConnected = false, IsPromotable = false }).Info(0, $"quorum_nodes_present:{_nodes.Count(seen => seen.IsConnected)}/3");
+        Node(node, seen => seen with { State = "down", IsConnected = false, IsPromotable = false })
+            .Info(0, $"quorum_nodes_present:{_nodes.Count(seen => seen.IsConnected)}/3");
 
     public ClusterFactsBuilder Node(int node, Func<InstanceOutlook, InstanceOutlook> change) => Do(() => _nodes[node] = change(_nodes[node]));
 

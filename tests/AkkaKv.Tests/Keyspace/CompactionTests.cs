@@ -44,7 +44,8 @@ public sealed class CompactionTests(ITestOutputHelper output)
 
         var (sparse, before) = (store.DescribeMemory().Active, Fragmentation(store));
         Compact(store, 1);
-        output.WriteLine($"one of {oneStaysOf} stays: active {full} full, {sparse} after removal (x{before:0.00}), {store.DescribeMemory().Active} compacted (x{Fragmentation(store):0.00}), {store[0].CompactionMoves} moved");
+        output.WriteLine($"one of {oneStaysOf} stays: active {full} full, {sparse} after removal (x{before:0.00}), {store.DescribeMemory().Active} compacted "
+            + $"(x{Fragmentation(store):0.00}), {store[0].CompactionMoves} moved");
 
         // Each size may have a page that is not full.
         var sizes = store.DescribeBlockSizes().Count;

@@ -176,7 +176,8 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
         var expected = model.Count(pair => pair.Value.IsExpired(_nowMs));
         var state = (database, model, nowMs: _nowMs);
         var limit = _random.Next(1, 50);
-        var visited = database.ExpireSome(_nowMs, limit, ref state, static (ref (Database Database, Dictionary<string, ModelledValue> Model, long NowMs) it, Entry entry) =>
+        var visited = database.ExpireSome(
+            _nowMs, limit, ref state, static (ref (Database Database, Dictionary<string, ModelledValue> Model, long NowMs) it, Entry entry) =>
         {
             Assert.True(it.Model.Remove(Text(entry.Key), out var value));
             Assert.True(value.IsExpired(it.NowMs));

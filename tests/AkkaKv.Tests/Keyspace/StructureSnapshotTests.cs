@@ -388,7 +388,8 @@ public sealed class StructureSnapshotTests
         {
             var self = this;
             if (!_snapshot.Continue(
-                steps, ref self, static (ref CollectedSnapshot it, int database, Entry entry) => it.Whole(database, entry), static (ref CollectedSnapshot it, int database, in SnapshotPart part) => it.Part(database, part)))
+                steps, ref self, static (ref CollectedSnapshot it, int database, Entry entry) => it.Whole(database, entry),
+                static (ref CollectedSnapshot it, int database, in SnapshotPart part) => it.Part(database, part)))
             {
                 return false;
             }

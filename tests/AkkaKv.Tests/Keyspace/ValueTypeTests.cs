@@ -12,7 +12,9 @@ using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>The self-test of the table of value types: every operation of every type, on a small and a large value made by the type's example command.</summary>
+/// <summary>
+/// The self-test of the table of value types: every operation of every type, on a small and a large value made by the type's example command.
+/// </summary>
 public sealed class ValueTypeTests : IDisposable
 {
     private const int Small = 3;

@@ -20,7 +20,8 @@ public sealed class MoveTargetTests
     [InlineData("NOREPLICAS Fewer than a majority of the data nodes are connected.", false)]
     [InlineData("ERR The keys of these slots are not all here", false)]
     [InlineData("ERR Bad data format", true)]
-    public void Only_errors_that_need_an_operator_end_a_move_at_once(string error, bool isLasting) => Assert.Equal(isLasting, TargetErrors.AdviceFor(error) is not null);
+    public void Only_errors_that_need_an_operator_end_a_move_at_once(string error, bool isLasting) =>
+        Assert.Equal(isLasting, TargetErrors.AdviceFor(error) is not null);
 
     [Theory]
     [InlineData(0, "noeviction", null)]
@@ -31,7 +32,8 @@ public sealed class MoveTargetTests
     public void A_target_has_room_up_to_its_limit_and_a_cache_makes_room(long limit, string policy, long? room)
     {
         var target = TargetFacts.Read(
-            $"$99\r\n# Memory\r\nused_memory:800\r\nused_memory_dataset:600\r\nmaxmemory:{limit}\r\nmaxmemory_policy:{policy}\r\nmem_not_counted_for_evict:100\r\n"
+            $"$99\r\n# Memory\r\nused_memory:800\r\nused_memory_dataset:600\r\nmaxmemory:{limit}\r\nmaxmemory_policy:{policy}\r\n"
+                + $"mem_not_counted_for_evict:100\r\n"
             + "# Keyspace\r\ndb0:keys=8,expires=2,avg_ttl=0\r\n\r\n");
         Assert.Equal(room, target.RoomBytes);
         Assert.Null(target.Refusal(room ?? long.MaxValue));

@@ -17,7 +17,8 @@ public sealed class ContainerMemoryTests
     [InlineData(Version2, "0::/pod/box", "pod/memory.max=8192 pod/box/memory.max=4096")]
     [InlineData(Version1InDocker, "5:cpu,cpuacct:/\n4:memory:/docker/abc", "memory/memory.limit_in_bytes=4096")]
     [InlineData(Version2 + "\n" + Version1, "4:memory:/box\n0::/", "memory/memory.limit_in_bytes=9223372036854771712 memory/box/memory.limit_in_bytes=4096")]
-    public void The_lowest_limit_of_the_group_and_its_parents_counts(string mounts, string groups, string files) => Assert.Equal(4096, Read(mounts, groups, files));
+    public void The_lowest_limit_of_the_group_and_its_parents_counts(string mounts, string groups, string files) =>
+        Assert.Equal(4096, Read(mounts, groups, files));
 
     [Theory]
     [InlineData(Version2, "0::/", "memory.max=max")]

@@ -23,9 +23,11 @@ public sealed class NodeActorTests : IAsyncLifetime
         Akka.Cluster.Cluster.Get(_data.Sys).Join(_data.Address);
         await Akka.Cluster.Cluster.Get(_sentinel.Sys).JoinAsync(_data.Address).WaitAsync(Deadline);
         _dataNode = _data.Sys.ActorOf(
-            NodeActor.Props(Machine.Real, new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", ""), _data.TestActor, ActorRefs.Nobody, ActorRefs.Nobody), "node");
+            NodeActor.Props(Machine.Real, new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", ""), _data.TestActor, ActorRefs.Nobody, ActorRefs.Nobody),
+            "node");
         _sentinelNode = _sentinel.Sys.ActorOf(
-            NodeActor.Props(Machine.Real, new NodeAnnouncement(["sentinel"], "10.0.0.2", 26379, new string('a', 40), ""), ActorRefs.Nobody, _sentinel.TestActor, ActorRefs.Nobody), "node");
+            NodeActor.Props(Machine.Real, new NodeAnnouncement(["sentinel"], "10.0.0.2", 26379, new string('a', 40), ""), ActorRefs.Nobody, _sentinel.TestActor,
+                ActorRefs.Nobody), "node");
     }
 
     public Task DisposeAsync()

@@ -18,7 +18,8 @@ public sealed class NodeMessageSerializerTests : IDisposable
     [
         new DataNodeStatus("10.0.0.1", 6379, new string('a', 40), false, "10.0.0.2", 6380, true, long.MaxValue, 100),
         new DataNodeStatus("::1", 1, "", true, "", 0, false, 0, 0),
-        new DataNodeStatus("10.0.0.1", 6379, new string('a', 40), true, "", 0, false, 5, 100) { MayDiffer = true, Quorum = "epoch=3,whole=1,name=10.0.0.1:6379,members=10.0.0.1:6379 10.0.0.2:6379" },
+        new DataNodeStatus("10.0.0.1", 6379, new string('a', 40), true, "", 0, false, 5,
+            100) { MayDiffer = true, Quorum = "epoch=3,whole=1,name=10.0.0.1:6379,members=10.0.0.1:6379 10.0.0.2:6379" },
         new DataNodeStatus("10.0.0.1", 6379, "", true, "", 0, false, 5, 100) { Hostname = "db-1.example", NodeTimeoutMs = 5_000 },
         new DataNodeStatus("10.0.0.1", 6379, "", true, "", 0, false, 5, 100) { Zone = "north" },
         new DataNodeStatus("10.0.0.1", 6379, "", true, "", 0, false, 5, 100) { Zone = "" },
@@ -62,7 +63,13 @@ public sealed class NodeMessageSerializerTests : IDisposable
     public void Remembered_cluster_state_follows_the_announcement_layout_of_earlier_versions()
     {
         var earlier = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { ViewDigest = 5 };
-        var announcement = earlier with { ClusterId = ClusterIds.Pending, Witness = new DataNodeEvidence("shard1", 3, HasQuorum: true, 7), AsksForSettings = true, Zone = "a" };
+        var announcement = earlier with
+        {
+            ClusterId = ClusterIds.Pending,
+            Witness = new DataNodeEvidence("shard1", 3, HasQuorum: true, 7),
+            AsksForSettings = true,
+            Zone = "a",
+        };
 
         var back = Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(_serializer.ToBinary(announcement), _serializer.Manifest(earlier)));
 
@@ -93,13 +100,16 @@ public sealed class NodeMessageSerializerTests : IDisposable
     public void A_shards_update_survives_a_round_trip()
     {
         var shard = new Shard("shard1", 7, new ShardNode("10.0.0.1", 6379), [new ShardNode("::1", 6380) { IsDown = true }]);
-        var told = new ShardsUpdate(SlotMap.Even(["shard1", "shard2"]), [shard with { Name = "shard2", Replicas = [] }, shard with { Hostnames = ["db-1.example", ""] }]);
+        var told = new ShardsUpdate(
+            SlotMap.Even(["shard1", "shard2"]), [shard with { Name = "shard2", Replicas = [] }, shard with { Hostnames = ["db-1.example", ""] }]);
         var back = Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told)));
         Assert.Equal(told.Map, back.Map);
         Assert.Equal(told.Shards, back.Shards);
         Assert.False(back.IsWhole);
-        Assert.Equal("pending", Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { ClusterId = "pending" }), _serializer.Manifest(told))).ClusterId);
-        Assert.True(Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { IsWhole = true }), _serializer.Manifest(told))).IsWhole);
+        Assert.Equal("pending", Assert.IsType<ShardsUpdate>(
+            _serializer.FromBinary(_serializer.ToBinary(told with { ClusterId = "pending" }), _serializer.Manifest(told))).ClusterId);
+        Assert.True(
+            Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { IsWhole = true }), _serializer.Manifest(told))).IsWhole);
         var plain = new ShardsUpdate(told.Map, [shard]) { IsWhole = true };
         var ofEarlierVersion = Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(plain)[..^2], _serializer.Manifest(told)));
         Assert.Equal((false, shard), (ofEarlierVersion.IsWhole, ofEarlierVersion.Shards.Single()));
@@ -107,11 +117,13 @@ public sealed class NodeMessageSerializerTests : IDisposable
         var placed = Assert.IsType<ShardAssignmentNotice>(_serializer.FromBinary(_serializer.ToBinary(place), _serializer.Manifest(place)));
         Assert.Equal("shard3", placed.ShardName);
         Assert.Equal(place.Nodes, placed.Nodes);
-        Assert.Equal("pending", Assert.IsType<ShardAssignmentNotice>(_serializer.FromBinary(_serializer.ToBinary(place with { ClusterId = "pending" }), _serializer.Manifest(place))).ClusterId);
+        Assert.Equal("pending", Assert.IsType<ShardAssignmentNotice>(
+            _serializer.FromBinary(_serializer.ToBinary(place with { ClusterId = "pending" }), _serializer.Manifest(place))).ClusterId);
         Assert.Null(Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { Map = null }), _serializer.Manifest(told))).Map);
 
         var announcement = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { ViewDigest = -3 };
-        Assert.Equal(-3, Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(_serializer.ToBinary(announcement), _serializer.Manifest(announcement))).ViewDigest);
+        Assert.Equal(
+            -3, Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(_serializer.ToBinary(announcement), _serializer.Manifest(announcement))).ViewDigest);
 
         var message = new MessagePublished([1, 2], [], "shard1", AtReplica: true);
         var heard = Assert.IsType<MessagePublished>(_serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message)));

@@ -35,8 +35,10 @@ public sealed class PublishWindowTests
         using var receiver = new NodeSystem(settings: "akka.cluster.roles = [data]");
         Akka.Cluster.Cluster.Get(sender.Sys).Join(sender.Address);
         await Akka.Cluster.Cluster.Get(receiver.Sys).JoinAsync(sender.Address).WaitAsync(Deadline);
-        var node = sender.Sys.ActorOf(NodeActor.Props(Machine.Real, new NodeAnnouncement(["sentinel"], "10.0.0.1", 1, "", ""), ActorRefs.Nobody, sender.TestActor, ActorRefs.Nobody), "node");
-        receiver.Sys.ActorOf(NodeActor.Props(Machine.Real, new NodeAnnouncement(["data"], "10.0.0.2", 1, "", "b"), receiver.TestActor, ActorRefs.Nobody, ActorRefs.Nobody), "node");
+        var node = sender.Sys.ActorOf(NodeActor.Props(Machine.Real, new NodeAnnouncement(["sentinel"], "10.0.0.1", 1, "", ""), ActorRefs.Nobody,
+            sender.TestActor, ActorRefs.Nobody), "node");
+        receiver.Sys.ActorOf(NodeActor.Props(Machine.Real, new NodeAnnouncement(["data"], "10.0.0.2", 1, "", "b"), receiver.TestActor, ActorRefs.Nobody,
+            ActorRefs.Nobody), "node");
         await sender.FishForMessageAsync<NodeAnnouncement>(_ => true, Deadline);
 
         // The announcement can arrive before the membership's news, and until then nothing is relayed.

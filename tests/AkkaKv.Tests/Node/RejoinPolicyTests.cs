@@ -11,7 +11,8 @@ public sealed class RejoinPolicyTests
     [InlineData(1, 50, "a", 2, 2, "b")]
     [InlineData(1, 2, "a", 1, 3, "b")]
     [InlineData(1, 2, "b", 1, 2, "a")]
-    public void Sentinels_decide_then_members_then_the_first_address(int sentinels, int members, string first, int otherSentinels, int otherMembers, string otherFirst)
+    public void Sentinels_decide_then_members_then_the_first_address(
+        int sentinels, int members, string first, int otherSentinels, int otherMembers, string otherFirst)
     {
         var (lower, higher) = (new ClusterRank(sentinels, members, first), new ClusterRank(otherSentinels, otherMembers, otherFirst));
 

@@ -33,7 +33,8 @@ public sealed class RequestRoundTests : ITurnRunner, IDisposable
         var fence = new WriteFence(_machine);
         fence.Renew(term: 0, LeaseEndMs, LeaseEndMs, grants: 2, quorum: null, slotMap: 0);
         _turn = new KeyspaceTurn(_node.Engine, new CommitGate(_machine, quorum: null), fence, _machine.Machine);
-        _context = new ClientContext(_outside, new FakeEnvironment(), new TrafficCounters(), new BusyScriptResponder(_machine), _machine, new ManualWorkers(), new RequestRound(_outside, _outside));
+        _context = new ClientContext(_outside, new FakeEnvironment(), new TrafficCounters(), new BusyScriptResponder(_machine), _machine, new ManualWorkers(),
+            new RequestRound(_outside, _outside));
     }
 
     private IEnumerable<string> Replies => _clients.Select(client => client.Sent.TrimEnd());
@@ -256,9 +257,11 @@ public sealed class RequestRoundTests : ITurnRunner, IDisposable
 
         public void Connect(ConnectRequest request, Action<ConnectResult> done) => throw new NotSupportedException();
 
-        public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) => throw new NotSupportedException();
+        public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) =>
+            throw new NotSupportedException();
 
-        public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) => throw new NotSupportedException();
+        public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) =>
+            throw new NotSupportedException();
 
         public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => throw new NotSupportedException();
 

@@ -6,7 +6,8 @@ using Akka.TestKit.Xunit2;
 namespace AkkaKv.Tests.Node;
 
 /// <summary>The actor system's scheduler.</summary>
-public sealed class SleepingSchedulerTests() : TestKit(ConfigurationFactory.ParseString("akka.scheduler.implementation = \"AkkaKv.Actors.Dispatch.SleepingScheduler, AkkaKv.Actors\""))
+public sealed class SleepingSchedulerTests()
+    : TestKit(ConfigurationFactory.ParseString("akka.scheduler.implementation = \"AkkaKv.Actors.Dispatch.SleepingScheduler, AkkaKv.Actors\""))
 {
     [Fact]
     public async Task Messages_come_in_the_order_in_which_they_are_due_and_never_early()

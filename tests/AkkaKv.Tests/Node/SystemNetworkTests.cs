@@ -15,7 +15,11 @@ public sealed class SystemNetworkTests
     public async Task Connecting_reports_the_socket(bool hasTimeout, bool sharesAcceptedThreads)
     {
         using var listener = new TcpAcceptor(new IPEndPoint(IPAddress.Loopback, 0), 10, accepted => accepted.Dispose());
-        var request = new ConnectRequest("127.0.0.1", listener.LocalEndPoint.Port) { Timeout = hasTimeout ? Deadline : null, SharesAcceptedThreads = sharesAcceptedThreads };
+        var request = new ConnectRequest("127.0.0.1", listener.LocalEndPoint.Port)
+        {
+            Timeout = hasTimeout ? Deadline : null,
+            SharesAcceptedThreads = sharesAcceptedThreads,
+        };
 
         var result = await Answer<ConnectResult>(done => SystemNetwork.Instance.Connect(request, done));
 

@@ -11,7 +11,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>The ways in which bytes get through a socket: an accepted connection's (epoll on Linux), an outgoing one's (SocketAsyncEventArgs), and TLS or a Unix socket with each.</summary>
+/// <summary>
+/// The ways in which bytes get through a socket: an accepted connection's (epoll on Linux), an outgoing one's (SocketAsyncEventArgs), and TLS or a Unix socket
+/// with each.
+/// </summary>
 public sealed class TcpConnectionTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
@@ -192,7 +195,8 @@ public sealed class TcpConnectionTests
         peer.Dispose();
         Assert.True(SpinWait.SpinUntil(() => accepted.Poll(0, SelectMode.SelectRead), Deadline), "The reset did not arrive.");
 
-        var connection = new EchoConnection(accepted, new TrafficCounters(), way == TransportKind.Outgoing, way == TransportKind.AcceptedTls ? Tls.Value : null);
+        var connection = new EchoConnection(
+            accepted, new TrafficCounters(), way == TransportKind.Outgoing, way == TransportKind.AcceptedTls ? Tls.Value : null);
         connection.StartReceiving();
 
         await connection.Closed.Task.WaitAsync(Deadline);
@@ -355,7 +359,8 @@ public sealed class TcpConnectionTests
             var client = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             await client.ConnectAsync(endPoint);
             var traffic = new TrafficCounters();
-            return Start(client, new NetworkStream(client, ownsSocket: true), new EchoConnection(await listener.AcceptAsync(), traffic, way == TransportKind.OutgoingUnix, null), traffic);
+            return Start(client, new NetworkStream(client, ownsSocket: true),
+                new EchoConnection(await listener.AcceptAsync(), traffic, way == TransportKind.OutgoingUnix, null), traffic);
         }
 
         public async Task HangUpAsync()
@@ -403,7 +408,9 @@ public sealed class TcpConnectionTests
             return socket;
         }
 
-        /// <summary>Does the same as <see cref="Connector"/>, but with the test's deadline: its own is short, and a busy test machine may stall for longer.</summary>
+        /// <summary>
+        /// Does the same as <see cref="Connector"/>, but with the test's deadline: its own is short, and a busy test machine may stall for longer.
+        /// </summary>
         private static async Task<ConnectedSocket> SecureAsync(Socket socket)
         {
             using var deadline = new CancellationTokenSource(Deadline);

@@ -11,7 +11,10 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>A client never gets a success reply for a write that no majority has, wherever that reply is queued. Uses real connections and a real engine, with a quorum that the test controls.</summary>
+/// <summary>
+/// A client never gets a success reply for a write that no majority has, wherever that reply is queued. Uses real connections and a real engine, with a quorum
+/// that the test controls.
+/// </summary>
 public sealed class UnconfirmedReplyTests : IDisposable
 {
     private const string Unknown = $"-{CommitGate.UnknownOutcome}\r\n";
@@ -142,7 +145,8 @@ public sealed class UnconfirmedReplyTests : IDisposable
     private MemorySocket Connect(string requests)
     {
         var socket = new MemorySocket();
-        var connection = new ClientConnection(socket, new ClientContext(_keyspace, new Mailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers(), new RequestRound(_machine.Machine.Network, _keyspace)));
+        var connection = new ClientConnection(socket, new ClientContext(
+            _keyspace, new Mailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers(), new RequestRound(_machine.Machine.Network, _keyspace)));
         InTurn(() => connection.Begin(_turn));
         socket.Arrive(requests);
         RunPosted();

@@ -83,7 +83,8 @@ public sealed class UnixAcceptorTests : IDisposable
     [Fact]
     public void An_unknown_group_leaves_no_socket()
     {
-        Assert.Contains("no group", Assert.Throws<UnixSocketException>(() => new UnixAcceptor(SocketPath, UnixFileMode.None, "no-such-group", 10, _ => { }).Dispose()).Message);
+        Assert.Contains("no group",
+            Assert.Throws<UnixSocketException>(() => new UnixAcceptor(SocketPath, UnixFileMode.None, "no-such-group", 10, _ => { }).Dispose()).Message);
         Assert.False(File.Exists(SocketPath));
     }
 

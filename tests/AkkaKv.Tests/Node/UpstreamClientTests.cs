@@ -26,7 +26,8 @@ public sealed class UpstreamClientTests : IDisposable
         var machine = Machine.Real with { Network = _outside, Workers = new ManualWorkers() };
         var settings = NodeSettings.Read(new Dictionary<string, SettingEntry>(), machine.Disk, out _);
         var context = new ReplicationContext(() => _node.Engine, _outside, machine, _outside.Log);
-        _replication = new ReplicationController(settings, _node.Settings, new TlsContext(new TlsSettings()), new TrafficCounters(), fence: null, context, _outside);
+        _replication = new ReplicationController(
+            settings, _node.Settings, new TlsContext(new TlsSettings()), new TrafficCounters(), fence: null, context, _outside);
         _turn = new KeyspaceTurn(_node.Engine, new(machine.Clock, quorum: null), fence: null, machine);
         _replication.Start();
         _replication.Release();
@@ -46,7 +47,8 @@ public sealed class UpstreamClientTests : IDisposable
         RunKeyspace();
         RunLink();
 
-        Assert.EndsWith(expected, string.Join(' ', _outside.Socket.Sent.TrimEnd().Split("\r\n").Where(line => line[0] is not ('*' or '$'))), StringComparison.Ordinal);
+        Assert.EndsWith(
+            expected, string.Join(' ', _outside.Socket.Sent.TrimEnd().Split("\r\n").Where(line => line[0] is not ('*' or '$'))), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -74,7 +76,8 @@ public sealed class UpstreamClientTests : IDisposable
         RunLink();
         RunKeyspace();
         RunLink();
-        foreach (var answer in (string[])["+PONG\r\n", "+OK\r\n+OK\r\n+OK\r\n", $"+FULLRESYNC {new string('a', 40)} 100\r\n${EmptySnapshot.Length}\r\n{EmptySnapshot}"])
+        foreach (var answer in (string[])["+PONG\r\n", "+OK\r\n+OK\r\n+OK\r\n",
+            $"+FULLRESYNC {new string('a', 40)} 100\r\n${EmptySnapshot.Length}\r\n{EmptySnapshot}"])
         {
             _outside.Socket.Arrive(answer);
             RunLink();

@@ -13,7 +13,10 @@ public sealed class BackgroundSaveTests
 {
     private const int Saves = 50;
 
-    /// <summary>Regression test: the disk fails while the keyspace is still producing pieces. The save then finishes twice, and must not free its snapshot twice, which sometimes crashed the node.</summary>
+    /// <summary>
+    /// Regression test: the disk fails while the keyspace is still producing pieces. The save then finishes twice, and must not free its snapshot twice, which
+    /// sometimes crashed the node.
+    /// </summary>
     [Fact]
     public async Task Saves_whose_file_cannot_be_written_say_why_and_harm_nothing()
     {
@@ -44,7 +47,8 @@ public sealed class BackgroundSaveTests
                     return;
                 }
 
-                var dump = new SnapshotDump(snapshot, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null), new RdbFormat(false, true), SystemClock.Instance, SystemWorkers.Instance);
+                var dump = new SnapshotDump(snapshot, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null), new RdbFormat(false, true),
+                    SystemClock.Instance, SystemWorkers.Instance);
                 var file = new RdbFile(SystemDisk.Instance, "/dev/null/nowhere", "dump.rdb", ".new");
                 new BackgroundSave(Machine.Real, dump, file, Self.AsMailbox(), 0, (_, error) => Finished(error)).Start();
             }

@@ -15,7 +15,8 @@ public sealed class DataFilesTests : IDisposable
     private readonly TestDirectory _directory = new();
     private readonly DataFiles _files;
 
-    public DataFilesTests() => _files = new DataFiles(SystemDisk.Instance, _directory.FullName, Path.Combine(_directory.FullName, "dump.rdb"), "appendonlydir", "appendonly.aof");
+    public DataFilesTests() =>
+        _files = new DataFiles(SystemDisk.Instance, _directory.FullName, Path.Combine(_directory.FullName, "dump.rdb"), "appendonlydir", "appendonly.aof");
 
     public void Dispose() => _directory.Dispose();
 

@@ -73,7 +73,8 @@ public sealed class RdbCollectionTests
     {
         byte[] records =
         [
-            .. Key(1, "a", [0]), .. Key(2, "b", [0]), .. Key(4, "c", [0]), .. Key(5, "d", [0]), .. Key(13, "e", Text(Ziplist())), .. Key(16, "f", Text(Listpack())),
+            .. Key(1, "a", [0]), .. Key(2, "b", [0]), .. Key(4, "c", [0]), .. Key(5, "d", [0]), .. Key(13, "e", Text(Ziplist())),
+            .. Key(16, "f", Text(Listpack())),
             .. Key(0, "g", Text("v")),
         ];
         var sink = new RecordingSink();
@@ -94,7 +95,8 @@ public sealed class RdbCollectionTests
     public void Functions_slots_and_module_data_are_reported_or_skipped()
     {
         // The number of a module's type: nine characters of six bits, ten bits of version.
-        byte[] module = [247, 0x81, 0x7c, 0x8e, 0x5d, 0x35, 0xdb, 0x5b, 0x04, 0x01, 2, 1, 1, 5, 2, 7, 3, 1, 2, 3, 4, 4, 1, 2, 3, 4, 5, 6, 7, 8, 5, .. Text("data"), 0];
+        byte[] module = [247, 0x81, 0x7c, 0x8e, 0x5d, 0x35, 0xdb, 0x5b, 0x04, 0x01, 2, 1, 1, 5, 2, 7, 3, 1, 2, 3, 4, 4, 1, 2, 3, 4, 5, 6, 7, 8, 5,
+            .. Text("data"), 0];
         byte[] records = [.. module, 244, 7, 60, 0, 245, .. Text("#!lua name=l"), .. Key(0, "k", Text("v"))];
         var sink = RdbSamples.Read(RdbSamples.Framed(records));
         Assert.Equal(3, sink.Records.Count);

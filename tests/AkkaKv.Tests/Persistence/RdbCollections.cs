@@ -51,7 +51,8 @@ internal static class RdbCollections
             + "keeps 50 ids for 100, p sent is 1000-0, recorded 7 duplicates 1"),
         (Key(27, "stream 5", Stream(5)), "stream 5",
             "stream: node 1000-0 has 2, length 2 last 1000-5 first 1000-0 deleted 1000-3 added 7, group g last 1000-2 read -1, "
-            + "pending 1000-0 at 1600000000000 times 1, pending 1000-2 at 1600000000000 times 3, consumer c seen 1600000000001 active 1600000000002, owns 1000-2, "
+            + "pending 1000-0 at 1600000000000 times 1, pending 1000-2 at 1600000000000 times 3, consumer c seen 1600000000001 active 1600000000002, "
+            + "owns 1000-2, "
             + "nacked 1000-0, keeps 50 ids for 100, p sent is 1000-0, recorded 7 duplicates 1"),
         (Key(24, "hash metadata", Int64(1_700_000_000_000), Length(2), [0], Texts("f", "v"), [0], Texts("g", "w")), "hash metadata", "hash 2: f=v, g=w"),
         (Key(25, "hash listpack expiry", Int64(0), Text(Listpack("f", "v", "0", "7", "w", "0"))), "hash listpack expiry", "hash 2: f=v, 7=w"),
@@ -65,7 +66,10 @@ internal static class RdbCollections
     public static byte[] Everything() =>
         RdbSamples.Framed([.. KnownToRedis70.SelectMany(value => value.Bytes), .. NewerThanRedis70.SelectMany(value => value.Bytes)]);
 
-    /// <summary>A stream with two entries and a deleted one, a group, a pending entry and a consumer, in versions 1 to 5 of the format. Version 4 adds two producers, and version 5 a nacked entry.</summary>
+    /// <summary>
+    /// A stream with two entries and a deleted one, a group, a pending entry and a consumer, in versions 1 to 5 of the format. Version 4 adds two producers,
+    /// and version 5 a nacked entry.
+    /// </summary>
     private static byte[] Stream(int version)
     {
         var listpack = Listpack(

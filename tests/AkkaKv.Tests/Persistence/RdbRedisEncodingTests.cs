@@ -56,7 +56,8 @@ public sealed class RdbRedisEncodingTests
             Assert.Equal("2, one", Sorted(sink.Collections["set"]));
             Assert.Equal($"f=1, g={new string('y', 60)}", Sorted(sink.Collections["hash"]));
             Assert.Equal("a=1.5, b=-Infinity, c=3", Sorted(sink.Collections["zset"]));
-            Assert.StartsWith("stream: node 5-1 has 1, length 1 last 5-2 first 5-2 deleted 5-1 added 2, group g last 5-2 read 2, pending 5-2 at ", sink.Collections["stream"]);
+            Assert.StartsWith("stream: node 5-1 has 1, length 1 last 5-2 first 5-2 deleted 5-1 added 2, group g last 5-2 read 2, pending 5-2 at ",
+                sink.Collections["stream"]);
             Assert.EndsWith(" active , owns 5-2", sink.Collections["stream"]);
             Assert.Contains(sink.Records, record => record.StartsWith("functions #!lua name=l", StringComparison.Ordinal));
             var expected = limit == "0" ? ("EEEE", "mmm", "ff", "zzz") : ("E", "I", "F", "Z");

@@ -93,7 +93,8 @@ internal sealed class RecordingSink : IRdbSink
 
     public void OnFields(ReadOnlySpan<byte> listpack) => Add('F', Pairs(Entries(listpack)));
 
-    public void OnExpiringField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, long expireAtMs) => Add('e', $"{Latin(field)}={Latin(value)} until {expireAtMs}");
+    public void OnExpiringField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, long expireAtMs) =>
+        Add('e', $"{Latin(field)}={Latin(value)} until {expireAtMs}");
 
     public void OnExpiringFields(ReadOnlySpan<byte> listpack) =>
         Add('E', string.Join(", ", Entries(listpack).Chunk(3).Select(field => $"{field[0]}={field[1]}" + (field[2] == "0" ? "" : $" until {field[2]}"))));
@@ -135,7 +136,8 @@ internal sealed class RecordingSink : IRdbSink
 
     public void OnStreamIdempotencyLimits(ulong durationSeconds, ulong maxSize) => Add('l', $"keeps {maxSize} ids for {durationSeconds}");
 
-    public void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId) => Add('i', $"{Latin(producer)} {Latin(name)} is {Id(entryId)}");
+    public void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId) =>
+        Add('i', $"{Latin(producer)} {Latin(name)} is {Id(entryId)}");
 
     public void OnStreamIdempotencyCounters(ulong added, ulong duplicates) => Add('d', $"recorded {added} duplicates {duplicates}");
 

@@ -153,7 +153,8 @@ public sealed class StoreRdbTests
         for (var index = 0; index < keyCount; index++)
         {
             var database = store[index % 3 * 7];
-            database.SetString(Bytes($"key:{index}"), Bytes(index % 2 == 0 ? $"{index - 200}" : new string('v', index % 300)), index % 5 == 0 ? 1_900_000_000_000 + index : Database.NoExpiry);
+            database.SetString(Bytes($"key:{index}"), Bytes(index % 2 == 0 ? $"{index - 200}" : new string('v', index % 300)),
+                index % 5 == 0 ? 1_900_000_000_000 + index : Database.NoExpiry);
         }
 
         store[0].SetString("long"u8, new byte[100_000], Database.NoExpiry);

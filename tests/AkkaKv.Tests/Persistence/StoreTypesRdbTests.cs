@@ -108,8 +108,10 @@ public sealed class StoreTypesRdbTests
 
     [Theory]
     [InlineData("a group of a stream that occurs twice", new byte[] { 2, 1, (byte)'g', 0, 0, 0, 0, 0, 1, (byte)'g', 0, 0, 0, 0, 0 })]
-    [InlineData("with a pending entry that the group does not have", new byte[] { 1, 1, (byte)'g', 0, 0, 0, 0, 1, 1, (byte)'c', 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1 })]
-    [InlineData("with a pending entry that no consumer has", new byte[] { 1, 1, (byte)'g', 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0 })]
+    [InlineData("with a pending entry that the group does not have",
+        new byte[] { 1, 1, (byte)'g', 0, 0, 0, 0, 1, 1, (byte)'c', 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1 })]
+    [InlineData("with a pending entry that no consumer has",
+        new byte[] { 1, 1, (byte)'g', 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0 })]
     public void A_stream_whose_groups_do_not_fit_together_is_refused(string expected, byte[] groups)
     {
         using var store = new Store(16, hashSeed: 0x5EED);
@@ -128,7 +130,8 @@ public sealed class StoreTypesRdbTests
             var key = System.Text.Encoding.ASCII.GetBytes($"stream:{number}");
             var database = number % 3 * 7;
             Assert.Equal(
-                DumpPayload.Create(store[database].Find(key), compress: false).ToArray(), DumpPayload.Create(loaded[database].Find(key), compress: false).ToArray());
+                DumpPayload.Create(store[database].Find(key), compress: false).ToArray(),
+                DumpPayload.Create(loaded[database].Find(key), compress: false).ToArray());
         }
     }
 
@@ -168,7 +171,8 @@ public sealed class StoreTypesRdbTests
             using var store = RandomStore.Create(8, 60);
             File.WriteAllBytes(Path.Combine(folder, "dump.rdb"), Dump(store, 4096, inParts: true, compress: true));
             using var redis = RedisServer.Start(
-                folder, "--enable-debug-command", "yes", "--hash-max-listpack-entries", limit, "--hash-max-listpack-value", limit, "--zset-max-listpack-entries", limit, "--zset-max-listpack-value", limit,
+                folder, "--enable-debug-command", "yes", "--hash-max-listpack-entries", limit, "--hash-max-listpack-value", limit,
+                "--zset-max-listpack-entries", limit, "--zset-max-listpack-value", limit,
                 "--set-max-intset-entries", limit, "--list-max-listpack-size", limit == "2" ? "1" : "-5", "--list-compress-depth", "1");
             Assert.Equal("OK", redis.Cli("DEBUG", "RELOAD"));
             using var loaded = new Store(16, hashSeed: 0x5EED);

@@ -71,6 +71,7 @@ public sealed class NativeBlockTests : IDisposable
     {
         List<ReadOnlyMemory<byte>> pieces = [];
         cursor.Peek(pieces, int.MaxValue);
-        return [.. pieces.Select(piece => MemoryMarshal.TryGetMemoryManager(piece, out NativeBlock? block) ? block : throw new InvalidOperationException("It is an array."))];
+        return [.. pieces.Select(
+            piece => MemoryMarshal.TryGetMemoryManager(piece, out NativeBlock? block) ? block : throw new InvalidOperationException("It is an array."))];
     }
 }

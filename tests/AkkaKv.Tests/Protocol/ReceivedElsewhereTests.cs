@@ -32,7 +32,9 @@ public sealed unsafe class ReceivedElsewhereTests : IDisposable
 
     private static string Text(Random random) => new((char)random.Next('a', 'z' + 1), random.Next(4) == 0 ? random.Next(200) : random.Next(5));
 
-    /// <summary>Plays a connection: bytes come in pieces; a part of the arguments that have not arrived whole is received elsewhere, with the line end behind it.</summary>
+    /// <summary>
+    /// Plays a connection: bytes come in pieces; a part of the arguments that have not arrived whole is received elsewhere, with the line end behind it.
+    /// </summary>
     private List<string> Receive(byte[] input, Random random)
     {
         List<string> requests = [];
@@ -75,7 +77,8 @@ public sealed unsafe class ReceivedElsewhereTests : IDisposable
             {
                 Arguments request = batch[i];
                 string text = string.Join('|', Enumerable.Range(0, request.Count).Select(index => Encoding.Latin1.GetString(batch[i][index])));
-                Assert.Equal(text, string.Join('|', Enumerable.Range(0, request.Count).Select(index => Encoding.Latin1.GetString(new OwnedArguments(batch[i]).View[index]))));
+                Assert.Equal(text,
+                    string.Join('|', Enumerable.Range(0, request.Count).Select(index => Encoding.Latin1.GetString(new OwnedArguments(batch[i]).View[index]))));
                 requests.Add(text);
             }
         }

@@ -21,10 +21,12 @@ public sealed class ResumedParsingTests
                 var wasAllThere = end == bytes.Length && !parser.Unauthenticated;
                 end = Math.Min(bytes.Length, end + random.Next(1, 1 << random.Next(1, 16)));
                 var status = parser.Parse(bytes, start, end, batch, out start);
-                Assert.True(status == ParseStatus.Error ? parser is { Unauthenticated: true, IsErrorOfUnauthenticated: true } : !wasAllThere || start == end, $"round {round}");
+                Assert.True(status == ParseStatus.Error ? parser is { Unauthenticated: true, IsErrorOfUnauthenticated: true } : !wasAllThere || start == end,
+                    $"round {round}");
                 refusals += status == ParseStatus.Error ? 1 : 0;
                 parser.Unauthenticated &= random.Next(8) > 0;
-                parsed.AddRange(Enumerable.Range(0, batch.Count).Select(index => Encode([.. Enumerable.Range(0, batch[index].Count).Select(i => Encoding.ASCII.GetString(batch[index][i]))])));
+                parsed.AddRange(Enumerable.Range(0, batch.Count)
+                    .Select(index => Encode([.. Enumerable.Range(0, batch[index].Count).Select(i => Encoding.ASCII.GetString(batch[index][i]))])));
             }
 
             Assert.Equal(sent, parsed);

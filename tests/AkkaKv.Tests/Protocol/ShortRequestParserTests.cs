@@ -30,7 +30,8 @@ public sealed class ShortRequestParserTests
         for (int i = 0; i < batch.Count; i++)
         {
             Arguments request = batch[i];
-            text.Append(Encoding.Latin1.GetString(request.Raw)).AppendJoin('|', Enumerable.Range(0, request.Count).Select(index => Encoding.Latin1.GetString(request[index])));
+            text.Append(Encoding.Latin1.GetString(request.Raw))
+                .AppendJoin('|', Enumerable.Range(0, request.Count).Select(index => Encoding.Latin1.GetString(request[index])));
         }
 
         return text.ToString();

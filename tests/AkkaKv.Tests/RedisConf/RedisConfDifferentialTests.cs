@@ -16,24 +16,37 @@ public sealed class RedisConfDifferentialTests
     /// <summary>The lines from which random files are built.</summary>
     private static readonly string[] Lines =
     [
-        "", "", "  ", "# a comment", "\t# caf\u00e9 \u00ff", "#", "port 6379", "timeout 10", "TIMEOUT 0", "maxmemory 1048576", "maxmemory 1gb", "maxmemory-clients 0", "save 900 1", "save 300 10 60 10000",
-        "save \"\"", "slaveof 127.0.0.1 1", "replicaof 127.0.0.1 1", "slave-read-only no", "replica-read-only yes", "slave-priority 100", "client-output-buffer-limit normal 0 0 0",
-        "client-output-buffer-limit slave 256mb 64mb 60", "client-output-buffer-limit pubsub 1 2 3", "user bob on", "user default on nopass ~* &* +@all", "rename-command FLUSHALL \"\"",
-        "rename-command flushdb 'x y'", "include /nosuch.conf", "include a b", "nosuch 1", "maxmemory \"1", "logfile \"\"x", "logfile /a", "requirepass 'a''b'", "requirepass foo", "requirepass \"\\x41\\\"\"", "masterauth 'it\\'s'",
-        "notify-keyspace-events \"\"", "hash-max-ziplist-entries 128", "hash-max-listpack-value 64", "lua-time-limit 5000", "latency-tracking-info-percentiles 1 2", "dir .", "\"hz\" 10", "h\"z\" 10", "'hz' 10",
-        "repl-backlog-size 1mb", "appendfsync everysec", "loglevel notice", "sentinel monitor a b 1 2", Signature, "proto-max-bulk-len 512mb", "maxmemory-policy noeviction\r", "dbfilename dump.rdb",
+        "", "", "  ", "# a comment", "\t# caf\u00e9 \u00ff", "#", "port 6379", "timeout 10", "TIMEOUT 0", "maxmemory 1048576", "maxmemory 1gb",
+        "maxmemory-clients 0", "save 900 1", "save 300 10 60 10000",
+        "save \"\"", "slaveof 127.0.0.1 1", "replicaof 127.0.0.1 1", "slave-read-only no", "replica-read-only yes", "slave-priority 100",
+        "client-output-buffer-limit normal 0 0 0",
+        "client-output-buffer-limit slave 256mb 64mb 60", "client-output-buffer-limit pubsub 1 2 3", "user bob on", "user default on nopass ~* &* +@all",
+        "rename-command FLUSHALL \"\"",
+        "rename-command flushdb 'x y'", "include /nosuch.conf", "include a b", "nosuch 1", "maxmemory \"1", "logfile \"\"x", "logfile /a", "requirepass 'a''b'",
+        "requirepass foo", "requirepass \"\\x41\\\"\"", "masterauth 'it\\'s'",
+        "notify-keyspace-events \"\"", "hash-max-ziplist-entries 128", "hash-max-listpack-value 64", "lua-time-limit 5000",
+        "latency-tracking-info-percentiles 1 2", "dir .", "\"hz\" 10", "h\"z\" 10", "'hz' 10",
+        "repl-backlog-size 1mb", "appendfsync everysec", "loglevel notice", "sentinel monitor a b 1 2", Signature, "proto-max-bulk-len 512mb",
+        "maxmemory-policy noeviction\r", "dbfilename dump.rdb",
     ];
 
     /// <summary>The changes made at the server between two rewrites.</summary>
     private static readonly string[][] Changes =
     [
-        ["maxmemory", "104857600"], ["maxmemory", "0"], ["maxmemory", "1000000"], ["maxmemory-clients", "5%"], ["maxmemory-clients", "10mb"], ["maxmemory-clients", "0"], ["timeout", "7"], ["timeout", "0"],
-        ["save", ""], ["save", "10 20"], ["save", "3600 1 300 100 60 10000"], ["client-output-buffer-limit", "normal 1000000 204800 9"], ["client-output-buffer-limit", "normal 0 0 0 replica 1gb 1mb 0"],
-        ["requirepass", "a\u0001b'\"\u00c3\u00a4\\"], ["requirepass", ""], ["masterauth", "x y"], ["masterauth", ""], ["notify-keyspace-events", "KEA"], ["notify-keyspace-events", ""], ["hz", "50"], ["hz", "10"],
-        ["hash-max-ziplist-entries", "7"], ["hash-max-listpack-value", "1024"], ["latency-tracking-info-percentiles", ""], ["latency-tracking-info-percentiles", "12.5 33.3333"], ["loglevel", "notice"],
-        ["slave-priority", "0"], ["slave-priority", "100"], ["slave-read-only", "no"], ["slave-read-only", "yes"], ["list-compress-depth", "3"], ["proto-max-bulk-len", "1mb"],
-        ["replica-announce-ip", "1.2.3.4"], ["replica-announce-ip", ""], ["lfu-decay-time", "3"], ["maxmemory-policy", "allkeys-lfu"], ["acl-pubsub-default", "allchannels"], ["busy-reply-threshold", "1"],
-        ["cluster-announce-hostname", "a.b"], ["cluster-announce-hostname", ""], ["cluster-link-sendbuf-limit", "2048"], ["repl-backlog-size", "2mb"], ["auto-aof-rewrite-min-size", "1"],
+        ["maxmemory", "104857600"], ["maxmemory", "0"], ["maxmemory", "1000000"], ["maxmemory-clients", "5%"], ["maxmemory-clients", "10mb"],
+        ["maxmemory-clients", "0"], ["timeout", "7"], ["timeout", "0"],
+        ["save", ""], ["save", "10 20"], ["save", "3600 1 300 100 60 10000"], ["client-output-buffer-limit", "normal 1000000 204800 9"],
+        ["client-output-buffer-limit", "normal 0 0 0 replica 1gb 1mb 0"],
+        ["requirepass", "a\u0001b'\"\u00c3\u00a4\\"], ["requirepass", ""], ["masterauth", "x y"], ["masterauth", ""], ["notify-keyspace-events", "KEA"],
+        ["notify-keyspace-events", ""], ["hz", "50"], ["hz", "10"],
+        ["hash-max-ziplist-entries", "7"], ["hash-max-listpack-value", "1024"], ["latency-tracking-info-percentiles", ""],
+        ["latency-tracking-info-percentiles", "12.5 33.3333"], ["loglevel", "notice"],
+        ["slave-priority", "0"], ["slave-priority", "100"], ["slave-read-only", "no"], ["slave-read-only", "yes"], ["list-compress-depth", "3"],
+        ["proto-max-bulk-len", "1mb"],
+        ["replica-announce-ip", "1.2.3.4"], ["replica-announce-ip", ""], ["lfu-decay-time", "3"], ["maxmemory-policy", "allkeys-lfu"],
+        ["acl-pubsub-default", "allchannels"], ["busy-reply-threshold", "1"],
+        ["cluster-announce-hostname", "a.b"], ["cluster-announce-hostname", ""], ["cluster-link-sendbuf-limit", "2048"], ["repl-backlog-size", "2mb"],
+        ["auto-aof-rewrite-min-size", "1"],
     ];
 
     [RequiresProgram("redis-server")]
@@ -86,7 +99,9 @@ public sealed class RedisConfDifferentialTests
     {
         string[] lines = after.Split('\n');
         int added = Array.LastIndexOf(lines, Signature) + 1;
-        return before.Contains(Signature, StringComparison.Ordinal) ? string.Join('\n', lines.Order(StringComparer.Ordinal)) : string.Join('\n', [.. lines[..added], .. lines[added..].Order(StringComparer.Ordinal)]);
+        return before.Contains(Signature, StringComparison.Ordinal)
+            ? string.Join('\n', lines.Order(StringComparer.Ordinal))
+            : string.Join('\n', [.. lines[..added], .. lines[added..].Order(StringComparer.Ordinal)]);
     }
 
     private static ServerSettings Read(RedisConnection redis)

@@ -124,7 +124,8 @@ public sealed class AbandonedCallTests
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(IPAddress.Loopback, node.Address.Port!.Value);
         var stream = new NetworkStream(socket, ownsSocket: true);
-        await new NodeHandshake(NodeSystem.Secret, inTheNameOf.Address.WithProtocol("tcp").ToString()).CallAsync(stream, node.Address.WithProtocol("tcp").ToString(), CancellationToken.None);
+        await new NodeHandshake(NodeSystem.Secret, inTheNameOf.Address.WithProtocol("tcp").ToString())
+            .CallAsync(stream, node.Address.WithProtocol("tcp").ToString(), CancellationToken.None);
         await Frames.WriteAsync(stream, Greeting(inTheNameOf), CancellationToken.None);
         await events.FishForMessageAsync<AssociatedEvent>(associated => associated.IsInbound, Deadline);
         return stream;
@@ -146,7 +147,8 @@ public sealed class AbandonedCallTests
             fields.WriteString("tcp");
         }
 
-        return Field(0x12, [0x08, 0x01, .. Field(0x12, [.. Field(0x0A, origin.ToArray()), 0x11, .. BitConverter.GetBytes((long)AddressUidExtension.Uid(sender.Sys))])]);
+        return Field(
+            0x12, [0x08, 0x01, .. Field(0x12, [.. Field(0x0A, origin.ToArray()), 0x11, .. BitConverter.GetBytes((long)AddressUidExtension.Uid(sender.Sys))])]);
 
         static byte[] Field(byte tag, byte[] value) => [tag, (byte)value.Length, .. value];
     }

@@ -24,7 +24,8 @@ public sealed class HyperionOnDemandTests : IDisposable
     {
         var master = SentinelOutlook.Example.Masters[0];
         var outlook = new SentinelOutlook(
-            [master, master with { Slots = null, Nodes = [] }, master], [.. Enumerable.Range(250, 10).Select(length => new EventOutlook(-length, "\u00e4", new string('x', length)))]);
+            [master, master with { Slots = null, Nodes = [] }, master],
+            [.. Enumerable.Range(250, 10).Select(length => new EventOutlook(-length, "\u00e4", new string('x', length)))]);
 
         var back = Assert.IsType<SentinelOutlook>(Read(_serializer.ToBinary(outlook)));
 
@@ -33,23 +34,28 @@ public sealed class HyperionOnDemandTests : IDisposable
 
     [Fact]
     public void The_version_of_the_records_goes_up_when_their_bytes_change() =>
-        Assert.Equal((2, "3F144C1C00395E9C"), (SentinelOutlook.Version, Convert.ToHexString(SHA256.HashData(_serializer.ToBinary(SentinelOutlook.Example)))[..16]));
+        Assert.Equal(
+            (2, "3F144C1C00395E9C"), (SentinelOutlook.Version, Convert.ToHexString(SHA256.HashData(_serializer.ToBinary(SentinelOutlook.Example)))[..16]));
 
     [Theory]
     [InlineData("")]
     [InlineData("encode-type-names = true")]
     public void A_type_that_is_not_listed_is_refused_under_any_name_of_the_serializer(string settingsOfName)
     {
-        var serializer = settingsOfName.Length == 0 ? new HyperionOnDemand(_system) : new HyperionOnDemand(_system, ConfigurationFactory.ParseString(settingsOfName));
+        var serializer = settingsOfName.Length == 0
+            ? new HyperionOnDemand(_system)
+            : new HyperionOnDemand(_system, ConfigurationFactory.ParseString(settingsOfName));
         var unlisted = new HyperionSerializer(_system, ConfigurationFactory.ParseString("version-tolerance = false")).ToBinary(new Unlisted(1));
 
-        Assert.Contains("type that is not listed", Assert.Throws<SerializationException>(() => serializer.FromBinary(unlisted, "")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "type that is not listed", Assert.Throws<SerializationException>(() => serializer.FromBinary(unlisted, "")).Message, StringComparison.Ordinal);
         Assert.Throws<SerializationException>(() => serializer.ToBinary(new Unlisted(1)));
     }
 
     [Fact]
     public void A_manifest_is_not_taken_for_the_name_of_a_type() =>
-        Assert.IsType<SentinelOutlook>(_system.Serialization.Deserialize(_serializer.ToBinary(SentinelOutlook.Example), _serializer.Identifier, "No.Such.Type, Nowhere"));
+        Assert.IsType<SentinelOutlook>(
+            _system.Serialization.Deserialize(_serializer.ToBinary(SentinelOutlook.Example), _serializer.Identifier, "No.Such.Type, Nowhere"));
 
     [Fact]
     public void A_message_that_is_cut_or_goes_on_is_refused()

@@ -25,7 +25,8 @@ public sealed class NodeHandshakeTests
     {
         var (near, far) = Connect();
         var answering = Record.ExceptionAsync(() => new NodeHandshake("the right one", Called).AnswerAsync(far, null, default));
-        var refused = await Assert.ThrowsAsync<NodeRefusedException>(() => new NodeHandshake("a wrong one", Caller).CallAsync(near, Called, default)).WaitAsync(Deadline);
+        var refused = await Assert.ThrowsAsync<NodeRefusedException>(() => new NodeHandshake("a wrong one", Caller).CallAsync(near, Called, default))
+            .WaitAsync(Deadline);
 
         Assert.Equal("association refused by the other side: the secure cookies differ (akkakv.cluster.secret)", refused.Message);
         Assert.Equal("association refused by this side: the secure cookies differ (akkakv.cluster.secret)", (await answering.WaitAsync(Deadline))!.Message);
@@ -124,7 +125,8 @@ public sealed class NodeHandshakeTests
 
         public override int Read(byte[] buffer, int offset, int count) => input.Read(buffer, offset, count);
 
-        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => input.ReadAsync(buffer, cancellationToken);
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            input.ReadAsync(buffer, cancellationToken);
 
         public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 

@@ -187,7 +187,8 @@ public sealed class NodeTransportTests : IDisposable
         while (answer.Length == 0)
         {
             deadline.Token.ThrowIfCancellationRequested();
-            answer = await a.At(young, "echo").Ask<string>("second", TimeSpan.FromMilliseconds(500)).ContinueWith(asked => asked.IsCompletedSuccessfully ? asked.Result : "");
+            answer = await a.At(young, "echo").Ask<string>("second", TimeSpan.FromMilliseconds(500))
+                .ContinueWith(asked => asked.IsCompletedSuccessfully ? asked.Result : "");
         }
         Assert.Equal("second", answer);
     }
@@ -212,7 +213,8 @@ public sealed class NodeTransportTests : IDisposable
         Assert.Equal(SocketError.AddressAlreadyInUse, Assert.IsAssignableFrom<SocketException>(error.GetBaseException()).SocketErrorCode);
     }
 
-    private static TlsSettings Tls(TestAuthority authority) => new() { CertFile = authority.Node.CertFile, KeyFile = authority.Node.KeyFile, CaFile = authority.CaFile };
+    private static TlsSettings Tls(TestAuthority authority) =>
+        new() { CertFile = authority.Node.CertFile, KeyFile = authority.Node.KeyFile, CaFile = authority.CaFile };
 
     private NodeSystem Start(string settings = "", string secret = NodeSystem.Secret, TlsSettings? tls = null, int port = 0, RotatingSecret? rotating = null)
     {

@@ -13,7 +13,8 @@ public sealed class ReplicaDialectTests
     [Theory]
     [InlineData("psync2", Dialect.Redis70, Dialect.Redis74)]
     [InlineData("rdb-channel-repl", Dialect.Redis74, Dialect.Redis88)]
-    public void A_Redis_that_cannot_be_asked_is_taken_for_the_oldest_with_its_handshake_unless_configured_otherwise(string ability, Dialect oldest, Dialect newest)
+    public void A_Redis_that_cannot_be_asked_is_taken_for_the_oldest_with_its_handshake_unless_configured_otherwise(
+        string ability, Dialect oldest, Dialect newest)
     {
         var handshake = new ReplicaHandshake();
         handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(ability));
@@ -43,7 +44,8 @@ public sealed class ReplicaDialectTests
     [InlineData(Known, Known, Unknown, Dialect.Redis88)]
     [InlineData(Known, Unknown, Known, Dialect.Redis88)]
     public void A_Redis_gets_module_types_only_if_it_has_every_module(string streamState, string json, string bloom, Dialect expected) =>
-        Assert.Equal(expected, ReplicaDialect.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", Known, json, bloom }.Select(Encoding.ASCII.GetBytes)]));
+        Assert.Equal(
+            expected, ReplicaDialect.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", Known, json, bloom }.Select(Encoding.ASCII.GetBytes)]));
 
     [Theory]
     [InlineData(Unknown, Known, Unknown, Dialect.Redis80)]
@@ -51,7 +53,8 @@ public sealed class ReplicaDialectTests
     [InlineData(Unknown, Unknown, Known, Dialect.Redis74WithModules)]
     [InlineData(Known, Unknown, Unknown, Dialect.Redis74)]
     public void A_Redis_gets_vector_sets_only_if_it_knows_their_commands(string streamState, string vectors, string modules, Dialect expected) =>
-        Assert.Equal(expected, ReplicaDialect.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", vectors, modules, modules }.Select(Encoding.ASCII.GetBytes)]));
+        Assert.Equal(
+            expected, ReplicaDialect.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", vectors, modules, modules }.Select(Encoding.ASCII.GetBytes)]));
 
     [Theory]
     [InlineData("local s = server s.register_function('f', f)", true)]

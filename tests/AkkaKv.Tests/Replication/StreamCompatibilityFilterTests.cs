@@ -12,7 +12,8 @@ public sealed class StreamCompatibilityFilterTests
 
     /// <summary>Arguments that are empty, or look like commands, must not mislead it.</summary>
     private static readonly string Harmless =
-        Encode("PING") + Encode("SET", "", "") + Encode("SET", "XNACK", Encode("HPERSIST", "h")) + Encode("RESTORE", "k", "0", "\u0004\u001b") + Encode("HSET", "h", "f", "\u001b");
+        Encode("PING") + Encode("SET", "", "") + Encode("SET", "XNACK", Encode("HPERSIST", "h")) + Encode("RESTORE", "k", "0", "\u0004\u001b") + Encode(
+            "HSET", "h", "f", "\u001b");
 
     [Theory]
     [InlineData(Dialect.Redis70, "hpexpireat key 1 FIELDS 1 f", ValueFeature.FieldExpiry)]

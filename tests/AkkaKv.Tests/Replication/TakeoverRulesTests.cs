@@ -22,8 +22,10 @@ public sealed class TakeoverRulesTests
     public void A_master_or_a_replica_of_another_history_or_one_never_synchronised_does_not_take_over()
     {
         Assert.Equal("ERR PSYNC FAILOVER can't be sent to a master.", TakeoverRules.Refusal(true, true, _history, Id, 100, new ReplicaHandshake()));
-        Assert.Equal("ERR PSYNC FAILOVER replid must match my replid.", TakeoverRules.Refusal(false, true, _history, ReplicationId.None, 100, new ReplicaHandshake()));
-        Assert.StartsWith("ERR PSYNC FAILOVER refused: this replica has not yet synchronised", TakeoverRules.Refusal(false, false, _history, Id, 100, new ReplicaHandshake()));
+        Assert.Equal(
+            "ERR PSYNC FAILOVER replid must match my replid.", TakeoverRules.Refusal(false, true, _history, ReplicationId.None, 100, new ReplicaHandshake()));
+        Assert.StartsWith("ERR PSYNC FAILOVER refused: this replica has not yet synchronised",
+            TakeoverRules.Refusal(false, false, _history, Id, 100, new ReplicaHandshake()));
     }
 
     [Fact]

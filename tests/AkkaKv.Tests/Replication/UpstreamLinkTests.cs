@@ -16,7 +16,8 @@ public sealed class UpstreamLinkTests
         var link = Started(new UpstreamSettings("h", 6379, 6380, AnnouncedAddress: "10.0.0.5", User: "repl", Password: "secret"));
         Assert.Equal(["send PING"], Step(link, UpstreamInput.Connected.Instance));
         Assert.Equal(
-            ["send AUTH repl secret", "send REPLCONF listening-port 6380", "send REPLCONF ip-address 10.0.0.5", "send REPLCONF version 9.0.0", "send REPLCONF capa eof capa psync2 capa stream-state capa module-types capa search-indexes"],
+            ["send AUTH repl secret", "send REPLCONF listening-port 6380", "send REPLCONF ip-address 10.0.0.5", "send REPLCONF version 9.0.0",
+                "send REPLCONF capa eof capa psync2 capa stream-state capa module-types capa search-indexes"],
             Receive(link, "-NOAUTH Authentication required.\r\n"));
         Assert.Empty(Receive(link, "+OK\r\n+OK\r\n-ERR Unrecognized REPLCONF option: ip-address\r\n-ERR Unrecognized REPLCONF option: version\r\n"));
         Assert.Equal(
@@ -202,7 +203,8 @@ public sealed class UpstreamLinkTests
     public void Garbage_from_the_master_never_breaks_the_link_core(int seed)
     {
         var random = new Random(seed);
-        string[] words = ["+PONG\r\n", "+OK\r\n", "+CONTINUE\r\n", $"+FULLRESYNC {Id} 1\r\n", "$5\r\n", "$EOF:" + new string('e', 40) + "\r\n", "\n", "-ERR x\r\n"];
+        string[] words = ["+PONG\r\n", "+OK\r\n", "+CONTINUE\r\n", $"+FULLRESYNC {Id} 1\r\n", "$5\r\n", "$EOF:" + new string('e', 40) + "\r\n", "\n",
+            "-ERR x\r\n"];
         for (var round = 0; round < 3000; round++)
         {
             var link = ConnectedLink();
@@ -292,7 +294,8 @@ public sealed class UpstreamLinkTests
     public void Changed_credentials_replace_an_attempt_that_has_not_logged_in_yet()
     {
         var link = ConnectedLink();
-        Assert.Equal(["disconnect", "say Reconnecting to the master, because the settings have changed", "ask position"], Step(link, UpstreamInput.TryAgain.Instance));
+        Assert.Equal(
+            ["disconnect", "say Reconnecting to the master, because the settings have changed", "ask position"], Step(link, UpstreamInput.TryAgain.Instance));
         Assert.Equal("connect", Step(link, new UpstreamInput.Position(ReplicationId.None, 0))[^1]);
     }
 

@@ -13,7 +13,8 @@ public sealed class InfoMergeTests
     [Fact]
     public void Sizes_for_people_are_those_of_the_sums()
     {
-        const string One = "blocked_clients:1\r\nused_memory:1048576\r\nused_memory_human:1.00M\r\ntotal_system_memory:2048\r\ntotal_system_memory_human:2.00K\r\n";
+        const string One =
+            "blocked_clients:1\r\nused_memory:1048576\r\nused_memory_human:1.00M\r\ntotal_system_memory:2048\r\ntotal_system_memory_human:2.00K\r\n";
         Assert.Equal(
             "blocked_clients:3\r\nused_memory:3145728\r\nused_memory_human:3.00M\r\ntotal_system_memory:2048\r\ntotal_system_memory_human:2.00K\r\n",
             InfoMerge.Of([One, One, One]));

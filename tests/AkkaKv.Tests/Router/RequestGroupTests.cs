@@ -33,7 +33,8 @@ public sealed class RequestGroupTests : RouterTest
     [Fact]
     public void A_long_pipeline_keeps_its_order_around_errors_and_other_commands()
     {
-        var steps = Enumerable.Range(1, 1000).Select(n => n % 37 == 0 ? ("INCR k|LPOP k", $"{n}|-WRONGTYPE") : n == 900 ? ("INCR k|SELECT 0", $"{n}|OK") : ("INCR k", $"{n}")).ToList();
+        var steps = Enumerable.Range(1, 1000)
+            .Select(n => n % 37 == 0 ? ("INCR k|LPOP k", $"{n}|-WRONGTYPE") : n == 900 ? ("INCR k|SELECT 0", $"{n}|OK") : ("INCR k", $"{n}")).ToList();
 
         Assert.Equal(string.Join('|', steps.Select(step => step.Item2)), Client.Ask(string.Join('|', steps.Select(step => step.Item1))));
         Assert.Equal(0, Statistics().BufferedBytes);

@@ -18,7 +18,8 @@ public sealed class RouterSecretTests : IDisposable
     [InlineData("new", "", "new", "old", true)]
     [InlineData("old", "", "new", "", false)]
     [InlineData("new", "old", "other", "", false)]
-    public void One_common_secret_is_enough_and_clients_keep_their_state(string router, string routerPrevious, string master, string masterPrevious, bool isTrusted)
+    public void One_common_secret_is_enough_and_clients_keep_their_state(
+        string router, string routerPrevious, string master, string masterPrevious, bool isTrusted)
     {
         var client = _world.Connect();
         Assert.Equal("OK", client.Ask("SELECT 3"));

@@ -9,8 +9,10 @@ public sealed class SeveralShardsTests() : RouterTest(shards: 3)
     [Theory]
     [InlineData("MSET a 1 b 2 c 3|MGET c a nosuch b|EXISTS a b a|DBSIZE|DEL a c|KEYS *", "OK|[3 1 nil 2]|3|3|2|[b]")]
     [InlineData("MSETEX 3 a 1 b 2 c 3 PXAT 4000000000000|MGET c a b|PEXPIRETIME a|PEXPIRETIME b", "1|[3 1 2]|4000000000000|4000000000000")]
-    [InlineData("MSETEX 2 a 1 b 2 NX|MSETEX 2 a 1 b 2 bogus|MSETEX 2 a 1 b|MSETEX 2 a 1 b 2 EX 0|DBSIZE|MSETEX 2 a 1 {a}2 2 NX", "-CROSSSLOT|-CROSSSLOT|-CROSSSLOT|-ERR|0|1")]
-    [InlineData("JSON.MSET a $ [1] b $ [2] c $ [3]|JSON.MSET a $[0] 4 b $[0] 2|JSON.MGET c a nosuch b [0]|JSON.MGET a b $|DBSIZE", "OK|OK|[3 4 nil 2]|[[[4]] [[2]]]|3")]
+    [InlineData("MSETEX 2 a 1 b 2 NX|MSETEX 2 a 1 b 2 bogus|MSETEX 2 a 1 b|MSETEX 2 a 1 b 2 EX 0|DBSIZE|MSETEX 2 a 1 {a}2 2 NX",
+        "-CROSSSLOT|-CROSSSLOT|-CROSSSLOT|-ERR|0|1")]
+    [InlineData(
+        "JSON.MSET a $ [1] b $ [2] c $ [3]|JSON.MSET a $[0] 4 b $[0] 2|JSON.MGET c a nosuch b [0]|JSON.MGET a b $|DBSIZE", "OK|OK|[3 4 nil 2]|[[[4]] [[2]]]|3")]
     [InlineData("JSON.MSET a $ 1 b $ 2 c $|DBSIZE|JSON.MSET a $ 1 b $ oops|DBSIZE|JSON.MSET a $ 1 b $.x 2|DBSIZE", "-ERR|0|-expected|0|-UNKNOWNOUTCOME|1")]
     [InlineData("CMS.MERGE a 1 b|TDIGEST.MERGE a 1 b|TDIGEST.CREATE a|TDIGEST.MERGE {a}2 1 a", "-CROSSSLOT|-CROSSSLOT|OK|OK")]
     [InlineData("RENAME a b|SET a 1", "-CROSSSLOT|OK")]

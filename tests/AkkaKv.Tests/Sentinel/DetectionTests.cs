@@ -92,14 +92,16 @@ public class DetectionTests
         var probe = new MonitorProbe(quorum: 3, DeclaredVoters.Of("s1", "s2", "s3"));
         probe.Connect();
         probe.Feed(new ReplyArrived(
-            probe.LastLink, CommandTag.Info, ReplyKind.Text, "run_id:aaaa\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:7003\r\nmaster_link_status:up\r\n"));
+            probe.LastLink, CommandTag.Info, ReplyKind.Text,
+            "run_id:aaaa\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:7003\r\nmaster_link_status:up\r\n"));
         for (var i = 0; i < 150; i++)
         {
             probe.Pass(200).Pong();
             foreach (var (peer, port) in new[] { ("s2", 7002), ("s3", 7003) })
             {
                 var taken = new HostPort("127.0.0.1", port);
-                probe.Feed(new PeerMessageArrived(new SentinelHello("mymaster", peer, new HostPort("127.0.0.1", 26000 + port), 0, taken, 0, false, "", 0, FailoverPhase.None, 0)));
+                probe.Feed(new PeerMessageArrived(
+                    new SentinelHello("mymaster", peer, new HostPort("127.0.0.1", 26000 + port), 0, taken, 0, false, "", 0, FailoverPhase.None, 0)));
             }
         }
 

@@ -59,7 +59,8 @@ public sealed class ForeignNodeTests
                 probe.Feed(new LinkOpened(link = newest));
             }
 
-            probe.Feed(new ReplyArrived(link, CommandTag.Ping, ReplyKind.Status, "PONG")).Feed(new ReplyArrived(link, CommandTag.Info, ReplyKind.Text, info)).Pass(100);
+            probe.Feed(new ReplyArrived(link, CommandTag.Ping, ReplyKind.Status, "PONG"))
+                .Feed(new ReplyArrived(link, CommandTag.Info, ReplyKind.Text, info)).Pass(100);
         }
 
         return probe;

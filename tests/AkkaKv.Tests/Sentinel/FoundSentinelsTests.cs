@@ -84,7 +84,9 @@ public class FoundSentinelsTests
         world.MasterFallsSilent();
         foreach (var request in world.Sent("SENTINEL").ToList())
         {
-            world.Feed(request.Arguments[5] == "s1" ? new MasterDownReplyArrived(request.Link, true, Second, 1) : new MasterDownReplyArrived(request.Link, true, "", 0));
+            world.Feed(request.Arguments[5] == "s1"
+                ? new MasterDownReplyArrived(request.Link, true, Second, 1)
+                : new MasterDownReplyArrived(request.Link, true, "", 0));
         }
 
         Assert.Contains($"-failover-abort-not-elected master {Master}", world.Events);
@@ -107,7 +109,8 @@ public class FoundSentinelsTests
     private static string Quorum(RedisSentinelProbe world)
     {
         var output = new OutputBuffer();
-        MasterCommands.Execute(world.Monitor, world.Now, new SentinelArguments("SENTINEL", "ckquorum", "mymaster"), new ReplyWriter(output), new SentinelOutbox());
+        MasterCommands.Execute(
+            world.Monitor, world.Now, new SentinelArguments("SENTINEL", "ckquorum", "mymaster"), new ReplyWriter(output), new SentinelOutbox());
         return Encoding.UTF8.GetString(output.ToArray())[1..].TrimEnd();
     }
 

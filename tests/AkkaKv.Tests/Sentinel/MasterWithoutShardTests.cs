@@ -15,7 +15,8 @@ public sealed class MasterWithoutShardTests
         _world.AddInstance(7002, masterPort: 7001);
         foreach (var id in (string[])["s1", "s2", "s3"])
         {
-            _world.AddSentinel(id, new MasterSettings { Name = "shard1", Address = _master.Address, Quorum = 2, DownAfterMs = 1000 }, DeclaredVoters.Of("s1", "s2", "s3"));
+            _world.AddSentinel(
+                id, new MasterSettings { Name = "shard1", Address = _master.Address, Quorum = 2, DownAfterMs = 1000 }, DeclaredVoters.Of("s1", "s2", "s3"));
         }
 
         _world.Run(3_000);

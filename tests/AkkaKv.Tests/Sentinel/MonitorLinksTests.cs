@@ -49,9 +49,11 @@ public sealed class MonitorLinksTests
 
         public void Connect(ConnectRequest request, Action<ConnectResult> done) => Connects.Add(done);
 
-        public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) => throw new NotSupportedException();
+        public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) =>
+            throw new NotSupportedException();
 
-        public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) => throw new NotSupportedException();
+        public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) =>
+            throw new NotSupportedException();
 
         public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => throw new NotSupportedException();
 

@@ -31,7 +31,8 @@ public class NamedNodeTests
         FailOverTo(7002);
         _world.Run(15_000);
         Assert.All(_world.Sentinels, sentinel => Assert.Equal(2, sentinel.Summary!.Replicas));
-        Assert.All(_world.Sentinels, sentinel => Assert.Equal(["127.0.0.1:7001", "127.0.0.1:7003"], sentinel.Disk!.Replicas.Select(replica => $"{replica}").Order()));
+        Assert.All(
+            _world.Sentinels, sentinel => Assert.Equal(["127.0.0.1:7001", "127.0.0.1:7003"], sentinel.Disk!.Replicas.Select(replica => $"{replica}").Order()));
     }
 
     [Fact]

@@ -141,7 +141,8 @@ public class QuorumReplicaSelectionTests
         foreach (var sentinel in world.Sentinels)
         {
             sentinel.Feed(new LeaseMessageArrived(
-                new LeaseRequest("mymaster", world.Instance(7001)!.RunId, 1, world.Now, world.Instance(7001)!.Address, IsDirect: true) { Epoch = 2, Establishes = true }));
+                new LeaseRequest("mymaster", world.Instance(7001)!.RunId, 1, world.Now, world.Instance(7001)!.Address,
+                    IsDirect: true) { Epoch = 2, Establishes = true }));
         }
 
         world.Run(100);

@@ -9,7 +9,8 @@ public class RestTests
 {
     private const string Peer = "sentinel s2 127.0.0.1 26002 @ mymaster 127.0.0.1 7001";
 
-    private static readonly SentinelHello Hello = new("mymaster", "s2", new HostPort("127.0.0.1", 26002), 0, MonitorProbe.Master, 0, false, "", 0, FailoverPhase.None, 0);
+    private static readonly SentinelHello Hello = new(
+        "mymaster", "s2", new HostPort("127.0.0.1", 26002), 0, MonitorProbe.Master, 0, false, "", 0, FailoverPhase.None, 0);
 
     private readonly MonitorProbe _probe = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2")).Connect();
 

@@ -53,7 +53,8 @@ public class SentinelCommandTests
     [InlineData("SENTINEL set mymaster quorum 3 foo 3", "ERR Unknown option or number of arguments for SENTINEL SET 'foo'")]
     [InlineData("SENTINEL set mymaster rename-command config", "ERR Unknown option or number of arguments for SENTINEL SET 'rename-command'")]
     [InlineData("SENTINEL set mymaster rename-command config hidden quorum 2", "OK")]
-    [InlineData("SENTINEL set mymaster notification-script /bin/true", "ERR Reconfiguration of scripts path is denied for security reasons. Check the deny-scripts-reconfig configuration directive in your Sentinel configuration")]
+    [InlineData("SENTINEL set mymaster notification-script /bin/true", "ERR Reconfiguration of scripts path is denied for security reasons. "
+        + "Check the deny-scripts-reconfig configuration directive in your Sentinel configuration")]
     [InlineData("SENTINEL set mymaster master-reboot-down-after-period -1", "ERR Invalid argument '-1' for SENTINEL SET 'master-reboot-down-after-period'")]
     [InlineData("SENTINEL forget mymaster 127.0.0.1:9999", "ERR No such replica of that master")]
     [InlineData("SENTINEL forget mymaster 127.0.0.1:7002", "ERR The replica is not down; it would be found again at once")]
@@ -157,7 +158,8 @@ public class SentinelCommandTests
         var leader = _world.Sentinels.Single(sentinel => sentinel.Timelines.Count > 0);
         var fields = Fields(Assert.Single(new FakeSentinelDirectory(_world, leader.Id).Send("SENTINEL timeline mymaster").Items))
             .ToDictionary(field => field.Name, field => field.Value);
-        Assert.Equal(("1", "127.0.0.1:7001", "127.0.0.1:7002", "no", "switched"), (fields["epoch"], fields["from"], fields["to"], fields["manual"], fields["outcome"]));
+        Assert.Equal(
+            ("1", "127.0.0.1:7001", "127.0.0.1:7002", "no", "switched"), (fields["epoch"], fields["from"], fields["to"], fields["manual"], fields["outcome"]));
         var steps = new[] { "detected", "agreed", "tried", "elected", "selected", "promoted", "switched" }.Select(step => long.Parse(fields[step])).ToList();
         Assert.Equal(steps.Order(), steps);
     }
@@ -338,7 +340,8 @@ public class SentinelCommandTests
     [InlineData("get-master-addr-by-name mymaster", "GET-PRIMARY-ADDR-BY-NAME mymaster")]
     [InlineData("is-master-down-by-addr 127.0.0.1 7001 0 *", "is-primary-down-by-addr 127.0.0.1 7001 0 *")]
     [InlineData("set mymaster master-reboot-down-after-period 0", "set mymaster primary-reboot-down-after-period 0")]
-    public void Valkey_s_spellings_mean_the_same(string request, string spelled) => Assert.Equal(_directory.Type($"SENTINEL {request}"), _directory.Type($"SENTINEL {spelled}"));
+    public void Valkey_s_spellings_mean_the_same(string request, string spelled) =>
+        Assert.Equal(_directory.Type($"SENTINEL {request}"), _directory.Type($"SENTINEL {spelled}"));
 
     [Fact]
     public void Several_options_are_set_together_or_not_at_all()

@@ -30,7 +30,8 @@ public class SentinelSessionTests
     public void A_resp3_client_gets_pushes_and_may_go_on_asking()
     {
         var session = Session();
-        Assert.StartsWith("%6\r\n$6\r\nserver\r\n$5\r\nredis\r\n$7\r\nversion\r\n$6\r\n7.0.15\r\n$5\r\nproto\r\n:3\r\n", Type(session, "HELLO 3"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "%6\r\n$6\r\nserver\r\n$5\r\nredis\r\n$7\r\nversion\r\n$6\r\n7.0.15\r\n$5\r\nproto\r\n:3\r\n", Type(session, "HELLO 3"), StringComparison.Ordinal);
         Assert.Equal(">3\r\n$9\r\nsubscribe\r\n$1\r\nq\r\n:1\r\n", Type(session, "SUBSCRIBE q"));
         Assert.Equal("+PONG\r\n", Type(session, "PING"));
         Assert.Equal(SessionResult.Forward, session.Execute(new SentinelArguments("SENTINEL", "MYID"), 0));

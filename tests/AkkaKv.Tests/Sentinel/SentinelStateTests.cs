@@ -31,7 +31,8 @@ public class SentinelStateTests
     [InlineData(false)]
     public void Whether_votes_may_be_forgotten_is_written_too(bool mayHaveForgotten)
     {
-        var state = SentinelState.New("a").With(Full.Masters[1] with { MayHaveForgotten = mayHaveForgotten, IsConfirmed = mayHaveForgotten, HasPromisedElsewhere = mayHaveForgotten });
+        var state = SentinelState.New("a")
+            .With(Full.Masters[1] with { MayHaveForgotten = mayHaveForgotten, IsConfirmed = mayHaveForgotten, HasPromisedElsewhere = mayHaveForgotten });
         Assert.Equal(mayHaveForgotten, SentinelStateCodec.Decode(SentinelStateCodec.Encode(state)).Masters[0].IsConfirmed);
         Assert.Equal(mayHaveForgotten, SentinelStateCodec.Decode(SentinelStateCodec.Encode(state)).Masters[0].MayHaveForgotten);
         Assert.Equal(mayHaveForgotten, SentinelStateCodec.Decode(SentinelStateCodec.Encode(state)).Masters[0].HasPromisedElsewhere);
@@ -62,7 +63,8 @@ public class SentinelStateTests
     public void The_slot_map_is_written_with_the_promises()
     {
         var map = SlotMap.Even(["a", "b c"]).With([new SlotRange(7, 7), new SlotRange(9, 20)], "b c");
-        foreach (var memory in (SlotConsensusState[])[new(new Ballot(7, "s2"), new Ballot(5, "s1"), map), SlotConsensusState.Empty with { Promised = new Ballot(1, "s") }])
+        foreach (var memory in (SlotConsensusState[])[new(new Ballot(7, "s2"), new Ballot(5, "s1"), map),
+            SlotConsensusState.Empty with { Promised = new Ballot(1, "s") }])
         {
             Assert.Equal(memory, SentinelStateCodec.Decode(SentinelStateCodec.Encode(Full with { Slots = memory })).Slots);
         }

@@ -11,7 +11,8 @@ public class SentinelUsersTests
 {
     private const string Hash = "#30c952fab122c3f9759f02a6d95c3758b246b4fee239957b2d4fee46e26170c4";
 
-    private readonly PortAccess _access = new(SentinelPortTable.Value, "", "user ann on >pw +@all -shutdown\nuser bob on >pw +ping +sentinel|masters\n", SystemRandom.Instance);
+    private readonly PortAccess _access = new(
+        SentinelPortTable.Value, "", "user ann on >pw +@all -shutdown\nuser bob on >pw +ping +sentinel|masters\n", SystemRandom.Instance);
     private readonly OutputBuffer _output = new();
 
     [Theory]
@@ -51,7 +52,8 @@ public class SentinelUsersTests
         Assert.Equal("-WRONGPASS invalid username-password pair or user is disabled.\r\n", Type(session, "AUTH bob wrong"));
 
         var log = Type(Session(), "acl log 1");
-        Assert.StartsWith("*1\r\n*14\r\n$5\r\ncount\r\n:1\r\n$6\r\nreason\r\n$4\r\nauth\r\n$7\r\ncontext\r\n$8\r\ntoplevel\r\n$6\r\nobject\r\n$4\r\nAUTH\r\n", log, StringComparison.Ordinal);
+        Assert.StartsWith("*1\r\n*14\r\n$5\r\ncount\r\n:1\r\n$6\r\nreason\r\n$4\r\nauth\r\n$7\r\ncontext\r\n$8\r\ntoplevel\r\n$6\r\nobject\r\n$4\r\nAUTH\r\n",
+            log, StringComparison.Ordinal);
         Assert.Contains(" cmd=auth user=bob ", log, StringComparison.Ordinal);
         Assert.StartsWith("*5\r\n", Type(Session(), "acl log"), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n", Type(Session(), "acl log reset"));

@@ -345,7 +345,8 @@ public sealed class SlotMapConsensusTests
                     _disks[i] = remember.Memory;
                     break;
                 case SlotMapLearned learned:
-                    Assert.True(_chosen.TryAdd(learned.Map.Version, learned.Map) || _chosen[learned.Map.Version].Equals(learned.Map), $"two maps of version {learned.Map.Version}");
+                    Assert.True(_chosen.TryAdd(learned.Map.Version, learned.Map) || _chosen[learned.Map.Version].Equals(learned.Map),
+                        $"two maps of version {learned.Map.Version}");
                     break;
                 case SendSlotMessage tell:
                     for (int to = 0; to < Count; to++)

@@ -20,7 +20,8 @@ public sealed class SlowAgreementTests
     private static long TimeToAgree(int count, long fsyncMs, Random random)
     {
         string[] names = [.. Enumerable.Range(0, count).Select(i => $"s{i}")];
-        var sentinels = Array.ConvertAll(names, name => new SlotMapConsensus(name, DeclaredVoters.Of(names), new SlotConsensusState(Ballot.None, Ballot.None, null), ["a"], 0, (ulong)random.NextInt64()));
+        var sentinels = Array.ConvertAll(names, name => new SlotMapConsensus(
+            name, DeclaredVoters.Of(names), new SlotConsensusState(Ballot.None, Ballot.None, null), ["a"], 0, (ulong)random.NextInt64()));
         var effects = Array.ConvertAll(names, _ => new List<SlotEffect>());
         var busyUntil = new long[count];
         long now = 0;

@@ -21,13 +21,15 @@ public class UnfitMasterDetectorTests
 
         foreach (var id in (string[])["s1", "s2", "s3"])
         {
-            _world.AddSentinel(id, new MasterSettings { Name = "mymaster", Address = Node(7001).Address, Quorum = 2, DownAfterMs = 1000 }, DeclaredVoters.Of("s1", "s2", "s3"));
+            _world.AddSentinel(id, new MasterSettings { Name = "mymaster", Address = Node(7001).Address, Quorum = 2, DownAfterMs = 1000 },
+                DeclaredVoters.Of("s1", "s2", "s3"));
         }
 
         _world.Run(3_000);
         foreach (var sentinel in _world.Sentinels)
         {
-            sentinel.Feed(new LeaseMessageArrived(new LeaseRequest("mymaster", Node(7001).RunId, 1, _world.Now, Node(7001).Address, IsDirect: true) { Epoch = 2, Establishes = true }));
+            sentinel.Feed(new LeaseMessageArrived(
+                new LeaseRequest("mymaster", Node(7001).RunId, 1, _world.Now, Node(7001).Address, IsDirect: true) { Epoch = 2, Establishes = true }));
         }
 
         _world.Run(100);
@@ -104,7 +106,8 @@ public class UnfitMasterDetectorTests
                 "127.0.0.1:7002: epoch 0, offset 0, has no data of this shard",
                 "127.0.0.1:7003: epoch 2, offset 100, has everything it confirmed",
                 "Will lead: 127.0.0.1:7003.",
-                "May be lost: every acknowledged write after epoch 2, offset 100. Nodes whose keys are overwritten keep their old files in the directory 'kept'.",
+                "May be lost: every acknowledged write after epoch 2, offset 100. Nodes whose keys are overwritten keep their old files in the "
+                    + "directory 'kept'.",
             ],
             Ask("ACCEPT-DATA-LOSS", "mymaster", "DRYRUN").Items.Select(line => line.Text));
         Assert.Contains("ACCEPT-DATA-LOSS mymaster DRYRUN", Ask("CKQUORUM", "mymaster").Text, StringComparison.Ordinal);

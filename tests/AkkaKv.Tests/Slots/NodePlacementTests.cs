@@ -17,7 +17,8 @@ public sealed class NodePlacementTests
     [Fact]
     public void Enough_spares_form_a_new_shard_with_an_unused_name()
     {
-        SparePlacement placement = NodePlacement.Plan([], [Nodes[3], Nodes[0], Nodes[2], Nodes[1]], nodesPerShard: 3, ["shard1", "shard12", "shardx"], node => node.Host)!;
+        SparePlacement placement = NodePlacement.Plan(
+            [], [Nodes[3], Nodes[0], Nodes[2], Nodes[1]], nodesPerShard: 3, ["shard1", "shard12", "shardx"], node => node.Host)!;
         Assert.Equal("shard13", placement.ShardName);
         Assert.Equal(Nodes[..3], placement.Nodes);
         Assert.Equal(Nodes[..3], placement.Newcomers);
@@ -83,7 +84,8 @@ public sealed class NodePlacementTests
             }
 
             SparePlacement? Next() => NodePlacement.Plan(
-                [.. shards.Where(shard => shard.Value.Count < nodesPerShard).Select(shard => new Shard(shard.Key, 0, shard.Value[0], shard.Value[1..]))], spares, nodesPerShard, names, node => node.Host);
+                [.. shards.Where(shard => shard.Value.Count < nodesPerShard).Select(shard => new Shard(shard.Key, 0, shard.Value[0], shard.Value[1..]))],
+                spares, nodesPerShard, names, node => node.Host);
         }
     }
 }

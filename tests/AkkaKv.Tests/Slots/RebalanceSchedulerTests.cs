@@ -164,6 +164,9 @@ public sealed class RebalanceSchedulerTests
     private ShardLoad Load(string name, long now)
     {
         List<int> owned = SlotsOf(name);
-        return new ShardLoad(name, owned.Sum(slot => _bytes[slot]), owned.Sum(slot => _commands[slot])) { IsIndivisible = now < _indivisibleUntil.GetValueOrDefault(name) };
+        return new ShardLoad(name, owned.Sum(slot => _bytes[slot]), owned.Sum(slot => _commands[slot]))
+        {
+            IsIndivisible = now < _indivisibleUntil.GetValueOrDefault(name),
+        };
     }
 }

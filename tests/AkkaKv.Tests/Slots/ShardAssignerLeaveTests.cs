@@ -166,7 +166,8 @@ public sealed class ShardAssignerLeaveTests : IAssignmentEffects
     [InlineData(false, "shard2", LeaveVerdict.Stay)]
     [InlineData(true, "shard2", LeaveVerdict.Go)]
     [InlineData(false, null, LeaveVerdict.Go)]
-    public void A_shard_waits_for_another_whose_nodes_are_down_unless_the_cluster_is_stopping(bool wereToldToStop, string? shardOfRunningNode, LeaveVerdict expected)
+    public void A_shard_waits_for_another_whose_nodes_are_down_unless_the_cluster_is_stopping(
+        bool wereToldToStop, string? shardOfRunningNode, LeaveVerdict expected)
     {
         var assignments = Sentinel(turn: 0, startedAt: 0);
         var other = View.Shards[0];
@@ -273,5 +274,6 @@ public sealed class ShardAssignerLeaveTests : IAssignmentEffects
         assignments.Hear(Leaving.Replicas[1], Leaving.Name, now);
     }
 
-    private static Shard ShardAt(string name, int port) => new(name, 1, new ShardNode("127.0.0.1", port), [new ShardNode("127.0.0.1", port + 1), new ShardNode("127.0.0.1", port + 2)]);
+    private static Shard ShardAt(string name, int port) =>
+        new(name, 1, new ShardNode("127.0.0.1", port), [new ShardNode("127.0.0.1", port + 1), new ShardNode("127.0.0.1", port + 2)]);
 }

@@ -10,7 +10,8 @@ public sealed class ShardAssignerZoneTests : IAssignmentEffects
     private readonly Dictionary<ShardNode, NodeReplicationStatus> _conditions = [];
     private readonly List<string> _orders = [];
     private readonly ShardAssigner _assignments;
-    private ClusterView _view = new(SlotMap.Even(["shard1", "shard2"]), [new Shard("shard1", 0, Nodes[0], Nodes[1..3]), new Shard("shard2", 0, Nodes[3], Nodes[4..])]);
+    private ClusterView _view = new(
+        SlotMap.Even(["shard1", "shard2"]), [new Shard("shard1", 0, Nodes[0], Nodes[1..3]), new Shard("shard2", 0, Nodes[3], Nodes[4..])]);
     private long _now;
 
     public ShardAssignerZoneTests()
@@ -108,7 +109,8 @@ public sealed class ShardAssignerZoneTests : IAssignmentEffects
 
     void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => _orders.Add($"{node} to '{shardName}'");
 
-    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => _orders.Add($"{shardName}: {string.Join(' ', members)}");
+    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) =>
+        _orders.Add($"{shardName}: {string.Join(' ', members)}");
 
     void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
 
@@ -122,7 +124,8 @@ public sealed class ShardAssignerZoneTests : IAssignmentEffects
 
     void IAssignmentEffects.Log(string text) => Assert.Contains("zones", text);
 
-    private void HearOfLending(params ShardNode[] nodes) => Array.ForEach(nodes, node => _conditions[node] = _conditions[node] with { Members = ["a:1", "b:3"] });
+    private void HearOfLending(params ShardNode[] nodes) =>
+        Array.ForEach(nodes, node => _conditions[node] = _conditions[node] with { Members = ["a:1", "b:3"] });
 
     private void Run(long durationMs)
     {

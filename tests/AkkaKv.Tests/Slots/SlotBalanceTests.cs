@@ -42,7 +42,8 @@ public sealed class SlotBalanceTests
             Assert.InRange(++moves, 1, 3);
             List<int> owned = [.. Enumerable.Range(0, KeySlot.Count).Where(slot => map.OwnerOf(slot) == "a")];
             int count = (int)Math.Ceiling(owned.Count * share.Fraction);
-            map = map.Begin(new SlotMove($"{moves}", "a", share.To, [.. owned.TakeLast(count).Select(slot => new SlotRange(slot, slot))]))!.Complete($"{moves}")!;
+            map = map.Begin(new SlotMove($"{moves}", "a", share.To, [.. owned.TakeLast(count).Select(slot => new SlotRange(slot, slot))]))!
+                .Complete($"{moves}")!;
         }
 
         Assert.Empty(map.RangesOf("a"));

@@ -26,7 +26,8 @@ public sealed class SlotMapTests
         for (int change = 0; change < 100; change++)
         {
             // Few distinct boundaries, so that ranges meet and overlap.
-            SlotRange[] slots = [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => random.Next(32) * 512).Select(first => new SlotRange(first, Math.Min(first + (random.Next(4) * 512) + random.Next(510, 513), KeySlot.Count - 1)))];
+            SlotRange[] slots = [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => random.Next(32) * 512)
+                .Select(first => new SlotRange(first, Math.Min(first + (random.Next(4) * 512) + random.Next(510, 513), KeySlot.Count - 1)))];
             string to = names[random.Next(names.Length)];
             SlotMap? moved = map.Begin(new SlotMove("m", map.OwnerOf(slots[0].First)!, to, slots))?.Complete("m");
             map = moved ?? map.With(slots, to);
@@ -35,7 +36,8 @@ public sealed class SlotMapTests
                 expected[slot] = (to, map.Version, moved is not null);
             }
 
-            Assert.True(expected.SequenceEqual(Enumerable.Range(0, KeySlot.Count).Select(slot => (map.OwnerOf(slot)!, map.SinceOf(slot), map.IsHandedOver(slot)))), $"{map}");
+            Assert.True(expected.SequenceEqual(Enumerable.Range(0, KeySlot.Count)
+                .Select(slot => (map.OwnerOf(slot)!, map.SinceOf(slot), map.IsHandedOver(slot)))), $"{map}");
             Assert.Equal(1 + expected.Zip(expected.Skip(1)).Count(pair => pair.First != pair.Second), map.Shards.Sum(name => map.SpansOf(name).Count));
             Assert.Equal(map, SlotMap.Of(map.Version, [.. map.Shards.Select(name => (name, map.SpansOf(name)))]));
         }

@@ -25,7 +25,8 @@ public sealed class ZonePlannerTests
             Assert.True(after == before || excess < Excess(before));
             if (excess > 0 && (spares > 0 || size > ZonePlanner.LenderMembersMin))
             {
-                Assert.Empty(Neighbours(after).Where(other => Excess(other) < excess).Select(other => $"{Show(before)} ends as {Show(after)}, not {Show(other)}"));
+                Assert.Empty(
+                    Neighbours(after).Where(other => Excess(other) < excess).Select(other => $"{Show(before)} ends as {Show(after)}, not {Show(other)}"));
             }
         }
     }
@@ -76,7 +77,9 @@ public sealed class ZonePlannerTests
         Assert.Equal("c", Assert.Single(placement!.Newcomers).Host);
     }
 
-    /// <summary>Follows the planner to its end, and checks each layout on the way. Without a quorum, a replacement adds its node first and is planned again.</summary>
+    /// <summary>
+    /// Follows the planner to its end, and checks each layout on the way. Without a quorum, a replacement adds its node first and is planned again.
+    /// </summary>
     private static ZoneLayout Repair(ZoneLayout first, int size)
     {
         var (layout, seen) = (first, new HashSet<string>());
@@ -109,5 +112,6 @@ public sealed class ZonePlannerTests
         shard.Members.CountBy(node => node.Zone).Sum(zone => Math.Max(0, zone.Value - Math.Max(1, Zones.LossMax(shard.Members.Count, shard.HasQuorum)))));
 
     private static string Show(ZoneLayout layout) =>
-        $"{string.Join(' ', layout.Shards.Select(shard => string.Concat(shard.Members.Select(node => node.Zone))))} + {string.Concat(layout.Free.Select(free => free.Node.Zone))}";
+        $"{string.Join(' ', layout.Shards.Select(shard => string.Concat(shard.Members.Select(node => node.Zone))))} + "
+            + $"{string.Concat(layout.Free.Select(free => free.Node.Zone))}";
 }

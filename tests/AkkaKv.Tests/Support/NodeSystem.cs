@@ -22,8 +22,10 @@ internal sealed class NodeSystem : TestKit
     /// <param name="port">Where it listens; 0: anywhere.</param>
     /// <param name="name">The cluster's name.</param>
     /// <param name="rotating">A rotating secret to use instead of the fixed one.</param>
-    public NodeSystem(string secret = Secret, string settings = "", TlsSettings? tls = null, int port = 0, string name = "nodes", RotatingSecret? rotating = null)
-        : base(ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(Configuration(secret, settings, tls, port)), new NodeTransportSetup(new TlsContext(tls ?? new TlsSettings()), rotating)), name)
+    public NodeSystem(
+        string secret = Secret, string settings = "", TlsSettings? tls = null, int port = 0, string name = "nodes", RotatingSecret? rotating = null)
+        : base(ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(Configuration(secret, settings, tls, port)),
+            new NodeTransportSetup(new TlsContext(tls ?? new TlsSettings()), rotating)), name)
     {
         Address = ((ExtendedActorSystem)Sys).Provider.DefaultAddress;
     }

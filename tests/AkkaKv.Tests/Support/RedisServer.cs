@@ -26,7 +26,8 @@ internal sealed class RedisServer : IDisposable
     public static RedisServer Start(string? folder = null, params string[] arguments) => StartWith(configurationFile: null, folder, arguments);
 
     /// <summary>Starts the server with a configuration file, which the arguments override.</summary>
-    public static RedisServer StartWith(string? configurationFile, string? folder, params string[] arguments) => StartProgram("redis-server", configurationFile, folder, arguments);
+    public static RedisServer StartWith(string? configurationFile, string? folder, params string[] arguments) =>
+        StartProgram("redis-server", configurationFile, folder, arguments);
 
     /// <summary>Starts another version of Redis, or Valkey.</summary>
     public static RedisServer StartProgram(string program, string? configurationFile, string? folder, params string[] arguments)
@@ -34,7 +35,8 @@ internal sealed class RedisServer : IDisposable
         folder ??= Directory.CreateTempSubdirectory("akkakv-redis-").FullName;
         var port = FreePort();
         var process = Run(
-            program, [.. configurationFile is null ? (string[])[] : [configurationFile], "--port", $"{port}", "--bind", "127.0.0.1", "--dir", folder, "--save", "", "--loglevel", "warning", .. arguments]);
+            program, [.. configurationFile is null ? (string[])[] : [configurationFile], "--port", $"{port}", "--bind", "127.0.0.1", "--dir", folder, "--save",
+                "", "--loglevel", "warning", .. arguments]);
         var server = new RedisServer(process, port, folder);
         var started = Stopwatch.StartNew();
         while (server.Cli("PING") != "PONG")

@@ -12,9 +12,11 @@ internal abstract class UnreachableNetwork : INetwork
 
     public abstract void Connect(ConnectRequest request, Action<ConnectResult> done);
 
-    public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) => throw new NotSupportedException();
+    public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) =>
+        throw new NotSupportedException();
 
-    public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) => throw new NotSupportedException();
+    public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) =>
+        throw new NotSupportedException();
 
     public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => throw new NotSupportedException();
 

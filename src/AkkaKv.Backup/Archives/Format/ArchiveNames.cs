@@ -21,11 +21,13 @@ internal static partial class ArchiveNames
     private const string SinglePattern = @"backup-(?<time>[0-9]{8}T[0-9]{6}\.[0-9]{3}Z)-[0-9a-f]{8}";
     private const string SerialPattern = "(?<run>[0-9]{6,9})-(?<number>[0-9]{10,18})";
 
-    public static string Single(DateTimeOffset start, string writer) => $"backup-{start.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{writer}";
+    public static string Single(DateTimeOffset start, string writer) =>
+        $"backup-{start.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{writer}";
 
     /// <summary>When a single backup began; null for any other name.</summary>
     public static long? StartOf(string backup) =>
-        DateTimeOffset.TryParseExact(SingleName().Match(backup).Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var start)
+        DateTimeOffset.TryParseExact(
+            SingleName().Match(backup).Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var start)
             ? start.ToUnixTimeMilliseconds()
             : null;
 
@@ -57,7 +59,8 @@ internal static partial class ArchiveNames
     public static string FolderOf(string chainId) => chainId.Replace("_", "/chains/", StringComparison.Ordinal);
 
     /// <summary>A sort key for a chain, which is close for chains of a similar age.</summary>
-    public static long KeyOf(string chainId) => ChainName().Match(chainId) is { Success: true } match ? (Number(match, "run") << 32) + Number(match, "number") : -1;
+    public static long KeyOf(string chainId) =>
+        ChainName().Match(chainId) is { Success: true } match ? (Number(match, "run") << 32) + Number(match, "number") : -1;
 
     public static bool IsFile(string name) => name == Base || FileName().IsMatch(name);
 

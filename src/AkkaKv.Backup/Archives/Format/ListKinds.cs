@@ -6,7 +6,8 @@ internal sealed record ListKind<T>(int PageItems, Func<T, (long Min, long Max)> 
     private const int LevelMax = 16;
 
     public bool IsValid(PagedList<T> list) =>
-        list.Pages.All(page => page.Level is >= 0 and <= LevelMax && page.Min <= page.Max && ListKinds.IsValid(page.File, ManifestJson.BytesMax)) && list.Items.All(IsValidItem);
+        list.Pages.All(page => page.Level is >= 0 and <= LevelMax && page.Min <= page.Max && ListKinds.IsValid(page.File, ManifestJson.BytesMax))
+            && list.Items.All(IsValidItem);
 }
 
 /// <summary>The lists of a manifest.</summary>
@@ -22,7 +23,8 @@ internal static class ListKinds
         64, period => (period.FromMs, period.ToMs), period => IsTime(period.FromMs) && IsTime(period.ToMs));
 
     public static ListKind<LogSegment> Segments { get; } = new(
-        32, segment => (segment.Offset, segment.End() - 1), segment => IsOffset(segment.Offset) && segment.File.Bytes > 0 && IsValid(segment.File, LogSegment.BytesMax));
+        32, segment => (segment.Offset, segment.End() - 1),
+        segment => IsOffset(segment.Offset) && segment.File.Bytes > 0 && IsValid(segment.File, LogSegment.BytesMax));
 
     public static ListKind<DatabaseEvent> Events { get; } = new(
         64, item => (item.Offset, item.Offset), item => IsTime(item.TimeMs) && item.Databases.All(database => database >= 0));
@@ -38,7 +40,8 @@ internal static class ListKinds
     public static bool IsValid(StoredFile file, long bytesMax) => ArchiveNames.IsFile(file.Name) && file.Bytes >= 0 && file.Bytes <= bytesMax;
 
     private static bool IsValid(StoredChain chain) =>
-        ArchiveNames.IsChainId(chain.Id) && IsValid(chain.Base, OffsetMax) && IsOffset(chain.BaseOffset) && IsOffset(chain.End.Offset) && chain.BaseOffset <= chain.End.Offset
+        ArchiveNames.IsChainId(chain.Id) && IsValid(chain.Base, OffsetMax) && IsOffset(chain.BaseOffset) && IsOffset(chain.End.Offset)
+            && chain.BaseOffset <= chain.End.Offset
         && Segments.IsValid(chain.Log) && Events.IsValid(chain.Events);
 
     private static bool IsOffset(long offset) => offset is >= 0 and <= OffsetMax;

@@ -1,6 +1,9 @@
 namespace AkkaKv.Backup.Archives.Format;
 
-/// <summary>The root of one backup, from which all of its files are reached. These records are the JSON of docs/archive-format.md: renaming a property changes the format.</summary>
+/// <summary>
+/// The root of one backup, from which all of its files are reached. These records are the JSON of docs/archive-format.md: renaming a property changes the
+/// format.
+/// </summary>
 /// <param name="Sequence">The number in the file's name. The manifest with the highest one is current.</param>
 /// <param name="Run">Counts the starts of the follower.</param>
 /// <param name="Writer">Random for each run, so that two writers never write the same bytes.</param>
@@ -10,7 +13,8 @@ namespace AkkaKv.Backup.Archives.Format;
 /// <param name="Chains">The chains that may still grow.</param>
 /// <param name="EndedChains">The chains that have ended, in the order in which they did.</param>
 internal sealed record Manifest(
-    long Sequence, int Run, string Writer, string ClusterId, PagedList<RestorePoint> Points, PagedList<RestorePeriod> Periods, StoredChain[] Chains, PagedList<StoredChain> EndedChains)
+    long Sequence, int Run, string Writer, string ClusterId, PagedList<RestorePoint> Points, PagedList<RestorePeriod> Periods, StoredChain[] Chains,
+    PagedList<StoredChain> EndedChains)
 {
     public static Manifest Empty { get; } = new(0, 0, "", "", new([], []), new([], []), [], new([], []));
 

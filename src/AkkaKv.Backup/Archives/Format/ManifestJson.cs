@@ -18,7 +18,8 @@ internal static class ManifestJson
 
     public static string Hash(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
-    public static byte[] Write<T>(T content) => AddChecksum([.. Opening, .. JsonSerializer.SerializeToUtf8Bytes(content, typeof(T), ManifestJsonContext.Default), .. Closing]);
+    public static byte[] Write<T>(T content) =>
+        AddChecksum([.. Opening, .. JsonSerializer.SerializeToUtf8Bytes(content, typeof(T), ManifestJsonContext.Default), .. Closing]);
 
     public static byte[] AddChecksum(ReadOnlySpan<byte> rest) => [.. Header(rest), .. rest];
 
@@ -32,14 +33,17 @@ internal static class ManifestJson
         var rest = bytes[HeaderLength..];
         if (!rest.StartsWith(Opening) || !rest.EndsWith(Closing))
         {
-            throw new BackupException(BackupFailureKind.Other, $"{path} has an unknown format version. This program reads version 1; use the release that wrote the archive.");
+            throw new BackupException(
+                BackupFailureKind.Other, $"{path} has an unknown format version. This program reads version 1; use the release that wrote the archive.");
         }
 
         try
         {
             var json = rest[Opening.Length..^Closing.Length];
             RefuseNulls(json);
-            return JsonSerializer.Deserialize(json, typeof(T), ManifestJsonContext.Default) is T content && isValid(content) ? content : throw new JsonException();
+            return JsonSerializer.Deserialize(json, typeof(T), ManifestJsonContext.Default) is T content && isValid(content)
+                ? content
+                : throw new JsonException();
         }
         catch (JsonException)
         {

@@ -3,7 +3,9 @@ using System.Text.Json.Serialization;
 
 namespace AkkaKv.Backup.Archives.Format;
 
-/// <summary>Consecutive points with the same chains, slots and users. A row has the time, 1 if the point is ordered or else 0, and the offset of each chain.</summary>
+/// <summary>
+/// Consecutive points with the same chains, slots and users. A row has the time, 1 if the point is ordered or else 0, and the offset of each chain.
+/// </summary>
 internal sealed record PointGroup(string[] Chains, string[] Slots, string[] Users, List<long[]> Rows);
 
 /// <summary>Stores points as <see cref="PointGroup"/>s.</summary>
@@ -17,14 +19,16 @@ internal sealed class PointsConverter : JsonConverter<RestorePoint[]>
         foreach (var group in JsonSerializer.Deserialize(ref reader, ManifestJsonContext.Default.ListPointGroup)!)
         {
             var slots = Array.ConvertAll(group.Slots, text => SlotSet.TryParse(text, out var set) ? set : throw new JsonException());
-            if (slots.Length != group.Chains.Length || !group.Chains.All(ArchiveNames.IsChainId) || group.Rows.Any(row => row.Length != FirstOffset + slots.Length))
+            if (slots.Length != group.Chains.Length || !group.Chains.All(ArchiveNames.IsChainId)
+                || group.Rows.Any(row => row.Length != FirstOffset + slots.Length))
             {
                 throw new JsonException();
             }
 
             foreach (var row in group.Rows)
             {
-                points.Add(new RestorePoint(row[0], [.. group.Chains.Select((chain, i) => new ShardPosition(chain, row[FirstOffset + i], slots[i]))], row[1] == 1, group.Users));
+                points.Add(new RestorePoint(
+                    row[0], [.. group.Chains.Select((chain, i) => new ShardPosition(chain, row[FirstOffset + i], slots[i]))], row[1] == 1, group.Users));
             }
         }
 
@@ -38,7 +42,8 @@ internal sealed class PointsConverter : JsonConverter<RestorePoint[]>
         {
             if (i == 0 || !HaveSameGroup(value[i - 1], point))
             {
-                groups.Add(new PointGroup([.. point.Shards.Select(shard => shard.ChainId)], [.. point.Shards.Select(shard => shard.Slots.ToString())], [.. point.Users], []));
+                groups.Add(new PointGroup(
+                    [.. point.Shards.Select(shard => shard.ChainId)], [.. point.Shards.Select(shard => shard.Slots.ToString())], [.. point.Users], []));
             }
 
             groups[^1].Rows.Add([point.TimeMs, point.IsOrdered ? 1 : 0, .. point.Shards.Select(shard => shard.Offset)]);
@@ -48,5 +53,6 @@ internal sealed class PointsConverter : JsonConverter<RestorePoint[]>
     }
 
     private static bool HaveSameGroup(RestorePoint a, RestorePoint b) =>
-        a.Users.SequenceEqual(b.Users) && a.Shards.Select(shard => (shard.ChainId, shard.Slots)).SequenceEqual(b.Shards.Select(shard => (shard.ChainId, shard.Slots)));
+        a.Users.SequenceEqual(b.Users) && a.Shards.Select(shard => (shard.ChainId, shard.Slots))
+            .SequenceEqual(b.Shards.Select(shard => (shard.ChainId, shard.Slots)));
 }

@@ -5,7 +5,8 @@ using AkkaKv.Backup.Stores;
 namespace AkkaKv.Backup.Archives.Writing;
 
 /// <summary>Uploads one part of a base while the next is filled.</summary>
-internal sealed class BaseWriter(ArchiveFiles files, string chainId, Action<StoredFile> completed, Action<Task> discarding, CancellationToken closed) : IBaseWriter
+internal sealed class BaseWriter(ArchiveFiles files, string chainId, Action<StoredFile> completed, Action<Task> discarding, CancellationToken closed)
+    : IBaseWriter
 {
     private readonly IUpload _upload = files.Store.BeginUpload($"{ArchiveNames.FolderOf(chainId)}/{ArchiveNames.Base}");
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

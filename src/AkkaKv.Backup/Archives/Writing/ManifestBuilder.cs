@@ -28,7 +28,8 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         var (points, periods) = (manifest.Points.Items.ToList(), manifest.Periods.Items.ToList());
         foreach (var point in batch.Points)
         {
-            if (points is [.., var first, var middle] && point.TimeMs - first.TimeMs <= IdleStepMs && HaveSameState(first, middle) && HaveSameState(middle, point))
+            if (points is [.., var first, var middle] && point.TimeMs - first.TimeMs <= IdleStepMs && HaveSameState(first, middle)
+                && HaveSameState(middle, point))
             {
                 points[^1] = point;
             }
@@ -56,7 +57,9 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         };
     }
 
-    /// <summary>Drops the chains and points that are not needed to restore <paramref name="keepFromMs"/> or later. That time itself needs the last point before it.</summary>
+    /// <summary>
+    /// Drops the chains and points that are not needed to restore <paramref name="keepFromMs"/> or later. That time itself needs the last point before it.
+    /// </summary>
     public async Task<Manifest> PruneAsync(Manifest manifest, long keepFromMs)
     {
         if (await pages.Reader.FindLastAsync(backup.Index, ListKinds.Points, manifest.Points, keepFromMs, stop) is not { TimeMs: var oldestMs })
@@ -88,7 +91,8 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         }
     }
 
-    private static bool HaveSameState(RestorePoint a, RestorePoint b) => a.IsOrdered == b.IsOrdered && a.Shards.SequenceEqual(b.Shards) && a.Users.SequenceEqual(b.Users);
+    private static bool HaveSameState(RestorePoint a, RestorePoint b) =>
+        a.IsOrdered == b.IsOrdered && a.Shards.SequenceEqual(b.Shards) && a.Users.SequenceEqual(b.Users);
 
     private async Task<StoredChain> ChangeAsync(StoredChain chain, ChainChange change)
     {
@@ -96,7 +100,9 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         chain = chain with
         {
             Log = change.Segments.Count == 0 ? chain.Log : await ExtendLogAsync(folder, chain, change.Segments),
-            Events = change.Events.Count == 0 ? chain.Events : await pages.BuildAsync(folder, ListKinds.Events, chain.Events.Pages, [.. chain.Events.Items, .. change.Events]),
+            Events = change.Events.Count == 0
+                ? chain.Events
+                : await pages.BuildAsync(folder, ListKinds.Events, chain.Events.Pages, [.. chain.Events.Items, .. change.Events]),
             End = change.End ?? chain.End,
             Replaces = change.Replaces ?? chain.Replaces,
             FirstPointMs = chain.FirstPointMs ?? change.FirstPointMs,
@@ -108,7 +114,11 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         }
 
         _smallSegments.Remove(chain.Id);
-        return chain with { Log = await pages.CloseAsync(folder, ListKinds.Segments, chain.Log), Events = await pages.CloseAsync(folder, ListKinds.Events, chain.Events) };
+        return chain with
+        {
+            Log = await pages.CloseAsync(folder, ListKinds.Segments, chain.Log),
+            Events = await pages.CloseAsync(folder, ListKinds.Events, chain.Events),
+        };
     }
 
     private async Task<PagedList<LogSegment>> ExtendLogAsync(string folder, StoredChain chain, List<PooledBytes> buffers)

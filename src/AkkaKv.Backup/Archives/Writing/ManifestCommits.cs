@@ -3,7 +3,9 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>Decides which process may write a backup: only one can create the manifest with the next number. A new follower fences the old one by doing so.</summary>
+/// <summary>
+/// Decides which process may write a backup: only one can create the manifest with the next number. A new follower fences the old one by doing so.
+/// </summary>
 internal static class ManifestCommits
 {
     private const int TakeoverAttempts = 5;
@@ -40,7 +42,9 @@ internal static class ManifestCommits
         // The name is also free if another follower has used it, committed a later manifest and deleted this one.
         var entries = await files.ListAsync(backup.Name, stop);
         var isOvertaken = entries.Files.Any(file => ArchiveNames.SequenceOf(file, ArchiveNames.ManifestPrefix) > manifest.Sequence);
-        var predecessor = manifest.Sequence > 1 ? Path.GetFileName(ArchiveNames.Root(backup.Name, ArchiveNames.ManifestPrefix, manifest.Sequence - 1)) : ArchiveNames.Unfinished;
+        var predecessor = manifest.Sequence > 1
+            ? Path.GetFileName(ArchiveNames.Root(backup.Name, ArchiveNames.ManifestPrefix, manifest.Sequence - 1))
+            : ArchiveNames.Unfinished;
         var isDeleted = backup.IsContinuous
             ? manifest.Sequence > 1 && !entries.Files.Any(file => file == predecessor || ArchiveNames.SequenceOf(file, ArchiveNames.SparePrefix) is not null)
             : entries.Files.Contains(ArchiveNames.Deleting) || !entries.Files.Contains(predecessor);
@@ -88,7 +92,8 @@ internal static class ManifestCommits
         if (manifest.ClusterId != "" && manifest.ClusterId != options.ClusterId)
         {
             var source = options.ClusterId == "" ? "has no cluster id" : $"is the cluster {options.ClusterId}";
-            throw new BackupException(BackupFailureKind.InUse, $"{files.Store.Location} has backups of the cluster {manifest.ClusterId}, but the source {source}. Use another archive.");
+            throw new BackupException(BackupFailureKind.InUse,
+                $"{files.Store.Location} has backups of the cluster {manifest.ClusterId}, but the source {source}. Use another archive.");
         }
     }
 }

@@ -22,14 +22,16 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
         var sha256 = await files.Loop.OffloadAsync(() => ManifestJson.Hash(bytes.Span));
         return await files.TryCreateAsync($"{folder}/{name}", bytes, stop)
             ? new StoredFile(name, bytes.Length, sha256)
-            : throw new BackupException(BackupFailureKind.InUse, $"Another process has written {files.PathOf($"{folder}/{name}")}. Run only one follower for each archive.");
+            : throw new BackupException(
+                BackupFailureKind.InUse, $"Another process has written {files.PathOf($"{folder}/{name}")}. Run only one follower for each archive.");
     }
 
     /// <summary>Builds a list from pages and the items after them, and moves surplus items into new pages.</summary>
     public async Task<PagedList<T>> BuildAsync<T>(string folder, ListKind<T> kind, PageLink[] pages, T[] items)
     {
         var paged = Math.Max(0, items.Length - KeptItems) / kind.PageItems * kind.PageItems;
-        foreach (var link in await StoreTasks.MapAsync(items[..paged].Chunk(kind.PageItems), chunk => WritePageAsync(folder, kind, new PagedList<T>([], chunk))))
+        foreach (var link in await StoreTasks.MapAsync(
+            items[..paged].Chunk(kind.PageItems), chunk => WritePageAsync(folder, kind, new PagedList<T>([], chunk))))
         {
             pages = [.. pages, link];
             while (pages.Length >= LinksPerPage && pages[^LinksPerPage].Level == pages[^1].Level)
@@ -45,8 +47,12 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
     public async Task<PagedList<T>> CloseAsync<T>(string folder, ListKind<T> kind, PagedList<T> list) =>
         list.Pages.Length + list.Items.Length <= KeptItems ? list : new PagedList<T>([await WritePageAsync(folder, kind, list)], []);
 
-    /// <summary>Removes items from the front while <paramref name="drops"/> returns true. Pages whose keys are all below <paramref name="unreadBelow"/> are dropped without being read.</summary>
-    public async Task<PagedList<T>> DropAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
+    /// <summary>
+    /// Removes items from the front while <paramref name="drops"/> returns true. Pages whose keys are all below <paramref name="unreadBelow"/> are dropped
+    /// without being read.
+    /// </summary>
+    public async Task<PagedList<T>> DropAsync<T>(
+        string folder, ListKind<T> kind, PagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
     {
         foreach (var (i, link) in list.Pages.Index())
         {

@@ -3,7 +3,10 @@ using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
-/// <summary>Keeps the total memory of clients below <c>maxmemory-clients</c> by disconnecting the largest first. Replicas, the master and the source of a slot move are not counted. Clients with CLIENT NO-EVICT are counted but never disconnected.</summary>
+/// <summary>
+/// Keeps the total memory of clients below <c>maxmemory-clients</c> by disconnecting the largest first. Replicas, the master and the source of a slot move are
+/// not counted. Clients with CLIENT NO-EVICT are counted but never disconnected.
+/// </summary>
 internal sealed class ClientEviction(CommandEngine engine)
 {
     private readonly List<(long Bytes, ClientSession Session)> _clients = [];
@@ -11,7 +14,9 @@ internal sealed class ClientEviction(CommandEngine engine)
     // The clients' memory when it last exceeded the limit with no client left to evict; 0 if it was within the limit.
     private long _unevictableBytes;
 
-    /// <summary>Enforces the limit; call between requests. Costs one addition while clients are below the limit, or have not grown since eviction last failed.</summary>
+    /// <summary>
+    /// Enforces the limit; call between requests. Costs one addition while clients are below the limit, or have not grown since eviction last failed.
+    /// </summary>
     public void Enforce()
     {
         long limit = engine.Settings.MaxMemoryClients.BytesWith(engine.Settings.MaxMemory);

@@ -2,7 +2,10 @@ using AkkaKv.Commands.Host;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
-/// <summary>The memory that <c>maxmemory</c> limits: data, client connections and buffers, tracked keys and scripts, and the replication backlog. As in Redis, output pending for replicas does not count, because evicting keys would only add to it.</summary>
+/// <summary>
+/// The memory that <c>maxmemory</c> limits: data, client connections and buffers, tracked keys and scripts, and the replication backlog. As in Redis, output
+/// pending for replicas does not count, because evicting keys would only add to it.
+/// </summary>
 /// <remarks>Each component keeps its own running total, so the figure is always exact and costs a few additions.</remarks>
 internal static class CountedMemory
 {
@@ -16,6 +19,8 @@ internal static class CountedMemory
     public static long Remembered(CommandEngine engine) =>
         engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.Indexes.ManagedBytes;
 
-    /// <summary>The backlog's part of the replication buffer. Anything beyond the backlog size is held for a replica, or for one that has just left, and does not count.</summary>
+    /// <summary>
+    /// The backlog's part of the replication buffer. Anything beyond the backlog size is held for a replica, or for one that has just left, and does not count.
+    /// </summary>
     public static long BacklogOf(ReplicationFacts replication) => replication.BacklogActive ? Math.Min(replication.BufferBytes, replication.BacklogSize) : 0;
 }

@@ -2,7 +2,10 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
-/// <summary>The 16 best eviction candidates across all samples and databases, as in Redis. With the pool, small samples choose nearly as well as a full scan. Entries and key buffers are reused, so steady state allocates nothing.</summary>
+/// <summary>
+/// The 16 best eviction candidates across all samples and databases, as in Redis. With the pool, small samples choose nearly as well as a full scan. Entries
+/// and key buffers are reused, so steady state allocates nothing.
+/// </summary>
 internal sealed class EvictionPool
 {
     public const int Size = 16;

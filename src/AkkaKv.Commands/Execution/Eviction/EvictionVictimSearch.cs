@@ -3,7 +3,10 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
-/// <summary>Finds the next key to evict. LRU, LRM and LFU sample <c>maxmemory-samples</c> keys per database and take the best candidate seen so far; the TTL policy knows the next expiring key exactly. Keys of slots that this shard does not own are never evicted.</summary>
+/// <summary>
+/// Finds the next key to evict. LRU, LRM and LFU sample <c>maxmemory-samples</c> keys per database and take the best candidate seen so far; the TTL policy
+/// knows the next expiring key exactly. Keys of slots that this shard does not own are never evicted.
+/// </summary>
 internal sealed class EvictionVictimSearch(CommandEngine engine)
 {
     /// <summary>After this many keys of other shards in a row, a database counts as having no key to evict.</summary>
@@ -58,7 +61,8 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         for (int i = 0; i < engine.Store.DatabaseCount; i++)
         {
             Database database = engine.Store[i];
-            for (long sample = Math.Min(engine.Settings.MaxMemorySamples, CountOf(database)); sample > 0 && RandomOf(database) is { Exists: true } entry; sample--)
+            for (long sample = Math.Min(engine.Settings.MaxMemorySamples, CountOf(database));
+                sample > 0 && RandomOf(database) is { Exists: true } entry; sample--)
             {
                 found = true;
                 _pool.Offer(i, entry.Key, Score(entry, nowMs));

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
-/// <summary>Keeps memory below <c>maxmemory</c> by evicting before every command, and between commands if the time limit was too short. Follows Redis 7.0's performEvictions.</summary>
+/// <summary>
+/// Keeps memory below <c>maxmemory</c> by evicting before every command, and between commands if the time limit was too short. Follows Redis 7.0's
+/// performEvictions.
+/// </summary>
 internal sealed class MemoryLimit
 {
     private const int KeysBetweenChecks = 16;
@@ -25,7 +28,9 @@ internal sealed class MemoryLimit
         _victims = new EvictionVictimSearch(engine);
     }
 
-    /// <summary>Whether memory exceeded the limit before the running command and nothing could be evicted. Commands flagged deny-oom are then refused.</summary>
+    /// <summary>
+    /// Whether memory exceeded the limit before the running command and nothing could be evicted. Commands flagged deny-oom are then refused.
+    /// </summary>
     public bool IsOutOfMemory { get; private set; }
 
     /// <summary>The bytes that count towards maxmemory.</summary>
@@ -42,7 +47,10 @@ internal sealed class MemoryLimit
 
     private long CurrentNanoseconds => _isExceeded ? _engine.Server.TimestampNanoseconds - _exceededSince : 0;
 
-    /// <summary>Evicts until memory fits or the time limit is reached; in the latter case eviction continues between commands. Returns false only if memory does not fit and nothing can be evicted.</summary>
+    /// <summary>
+    /// Evicts until memory fits or the time limit is reached; in the latter case eviction continues between commands. Returns false only if memory does not fit
+    /// and nothing can be evicted.
+    /// </summary>
     /// <param name="nowMs">Unix milliseconds.</param>
     /// <param name="replyBytes">The memory of replies buffered until the end of the turn, which is not counted elsewhere yet.</param>
     public bool Enforce(long nowMs, long replyBytes = 0)
@@ -119,7 +127,9 @@ internal sealed class MemoryLimit
 
         for (int keys = 1; freed < toFree && !isLate; keys++)
         {
-            EvictionCandidate? victim = _engine.Settings.MaxMemoryPolicy.Order == EvictionOrder.None || _engine.Settings.ImportMode ? null : _victims.Find(nowMs);
+            EvictionCandidate? victim = _engine.Settings.MaxMemoryPolicy.Order == EvictionOrder.None || _engine.Settings.ImportMode
+                ? null
+                : _victims.Find(nowMs);
             if (victim is null)
             {
                 // The keys of a failed import are leftovers, which the second round removes.

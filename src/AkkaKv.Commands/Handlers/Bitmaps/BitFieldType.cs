@@ -46,13 +46,19 @@ public readonly record struct BitFieldType(bool Signed, int Bits)
     /// <summary>The number that <paramref name="pattern"/> (the field's bits, right-aligned) stands for.</summary>
     public long FromPattern(ulong pattern) => Signed ? (long)(pattern << (64 - Bits)) >> (64 - Bits) : (long)pattern;
 
-    /// <summary>The value of SET's argument before overflow handling. An unsigned type takes a negative number as its 64-bit pattern. For a signed type, Redis checks the range by subtracting the number from the maximum in 64 bits, so a number low enough to wrap counts as too high.</summary>
+    /// <summary>
+    /// The value of SET's argument before overflow handling. An unsigned type takes a negative number as its 64-bit pattern. For a signed type, Redis checks
+    /// the range by subtracting the number from the maximum in 64 bits, so a number low enough to wrap counts as too high.
+    /// </summary>
     public Int128 FromArgument(long argument) =>
         !Signed ? (ulong)argument
         : Bits < 64 && argument <= Highest + long.MinValue ? argument + (Int128.One << 64)
         : argument;
 
-    /// <summary>Fits <paramref name="exact"/> into the type. Returns true if it fits unchanged. Otherwise <paramref name="value"/> is the result of the overflow policy, and must not be written under <see cref="OverflowPolicy.Fail"/>.</summary>
+    /// <summary>
+    /// Fits <paramref name="exact"/> into the type. Returns true if it fits unchanged. Otherwise <paramref name="value"/> is the result of the overflow policy,
+    /// and must not be written under <see cref="OverflowPolicy.Fail"/>.
+    /// </summary>
     public bool TryFit(Int128 exact, OverflowPolicy policy, out long value)
     {
         if (exact >= Lowest && exact <= Highest)

@@ -8,7 +8,10 @@ public static class BitOffset
     /// <summary>The error for an invalid bit offset.</summary>
     internal static ReadOnlySpan<byte> OutOfRange => "ERR bit offset is not an integer or out of range"u8;
 
-    /// <summary>Parses a bit offset. Returns false if it is not an integer, is negative, or lies at or beyond <paramref name="sizeLimit"/> bytes (proto-max-bulk-len), so that no memory is allocated for a value too large to send.</summary>
+    /// <summary>
+    /// Parses a bit offset. Returns false if it is not an integer, is negative, or lies at or beyond <paramref name="sizeLimit"/> bytes (proto-max-bulk-len),
+    /// so that no memory is allocated for a value too large to send.
+    /// </summary>
     /// <param name="text">The argument as sent.</param>
     /// <param name="fieldBits">The width that "#n" multiplies; 0 where "#n" is not allowed.</param>
     /// <param name="sizeLimit">The longest value in bytes.</param>

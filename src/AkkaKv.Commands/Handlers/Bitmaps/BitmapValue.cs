@@ -6,7 +6,10 @@ namespace AkkaKv.Commands.Handlers.Bitmaps;
 /// <summary>Helpers for the commands that write bits.</summary>
 internal static class BitmapValue
 {
-    /// <summary>Opens a key's value, creating or extending it to hold the bit at <paramref name="lastBit"/>. If the key is not a string, writes the error and returns false.</summary>
+    /// <summary>
+    /// Opens a key's value, creating or extending it to hold the bit at <paramref name="lastBit"/>. If the key is not a string, writes the error and returns
+    /// false.
+    /// </summary>
     /// <param name="context">The running command.</param>
     /// <param name="key">The key.</param>
     /// <param name="lastBit">The highest bit that will be written.</param>

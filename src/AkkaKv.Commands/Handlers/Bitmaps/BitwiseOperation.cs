@@ -77,7 +77,9 @@ public static class BitwiseKernel
         Fold(BitwiseOperation.And, result, first);
     }
 
-    /// <summary>One step of BITOP ONE: <paramref name="once"/> has the bits set in exactly one source so far, <paramref name="seen"/> those set in any.</summary>
+    /// <summary>
+    /// One step of BITOP ONE: <paramref name="once"/> has the bits set in exactly one source so far, <paramref name="seen"/> those set in any.
+    /// </summary>
     public static void FoldOne(Span<byte> once, Span<byte> seen, ReadOnlySpan<byte> source)
     {
         Span<Vector<byte>> onceVectors = MemoryMarshal.Cast<byte, Vector<byte>>(once);

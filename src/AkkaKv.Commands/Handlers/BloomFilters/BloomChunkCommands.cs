@@ -43,7 +43,8 @@ internal static class BloomChunkCommands
         {
             context.Reply.Error("ERR Second argument must be numeric"u8);
         }
-        else if (context.TryWrite(context.Args[1], DataType.Bloom, out Entry entry) && (entry.Exists ? TryOverwrite(context, entry, position) : TryCreate(context, position)))
+        else if (context.TryWrite(context.Args[1], DataType.Bloom, out Entry entry)
+            && (entry.Exists ? TryOverwrite(context, entry, position) : TryCreate(context, position)))
         {
             context.SignalModified(context.Args[1]);
             context.Reply.Ok();

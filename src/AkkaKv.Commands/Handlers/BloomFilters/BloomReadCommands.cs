@@ -80,7 +80,8 @@ internal static class BloomReadCommands
             BloomLayer layer = filter.LayerAt(i);
             context.Reply.Bulk(string.Create(
                 CultureInfo.InvariantCulture,
-                $"bytes:{layer.Bytes} bits:{layer.UsedBits} hashes:{layer.Hashes} hashwidth:{filter.HashWidth} capacity:{layer.Capacity} size:{layer.Items} ratio:{layer.ErrorRate:g6}"));
+                $"bytes:{layer.Bytes} bits:{layer.UsedBits} hashes:{layer.Hashes} hashwidth:{filter.HashWidth} capacity:{layer.Capacity} size:{layer.Items} "
+                    + $"ratio:{layer.ErrorRate:g6}"));
         }
     }
 

@@ -159,6 +159,7 @@ internal struct BloomRequest
         }
 
         _expansion = expansion;
-        return expansion is >= 0 and <= FilterLimits.ExpansionMax || ProbabilisticFilterHelpers.Refuse(context, "ERR expansion must be in the range [0, 32768]"u8);
+        return expansion is >= 0 and <= FilterLimits.ExpansionMax
+            || ProbabilisticFilterHelpers.Refuse(context, "ERR expansion must be in the range [0, 32768]"u8);
     }
 }

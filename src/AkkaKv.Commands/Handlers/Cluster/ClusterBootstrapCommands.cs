@@ -8,7 +8,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>The commands with which <c>redis-cli --cluster create</c> bootstraps a cluster, with Redis's error texts; see <see cref="ClusterBootstrap"/>. They change nothing in an existing cluster.</summary>
+/// <summary>
+/// The commands with which <c>redis-cli --cluster create</c> bootstraps a cluster, with Redis's error texts; see <see cref="ClusterBootstrap"/>. They change
+/// nothing in an existing cluster.
+/// </summary>
 internal static class ClusterBootstrapCommands
 {
     /// <summary>CLUSTER ADDSLOTS slot [slot …].</summary>
@@ -67,7 +70,9 @@ internal static class ClusterBootstrapCommands
         }
     }
 
-    /// <summary>CLUSTER GATHER nodes: exchanges bootstrap state between nodes. A node that has already bootstrapped a cluster replies with that cluster.</summary>
+    /// <summary>
+    /// CLUSTER GATHER nodes: exchanges bootstrap state between nodes. A node that has already bootstrapped a cluster replies with that cluster.
+    /// </summary>
     public static void Gather(CommandContext context)
     {
         if (ClusterCommands.Find(context) is not { } cluster)
@@ -116,7 +121,9 @@ internal static class ClusterBootstrapCommands
         }
     }
 
-    /// <summary>Learns this node's address from a client's connection. Nodes are identified by the address at which clients and other nodes reach them.</summary>
+    /// <summary>
+    /// Learns this node's address from a client's connection. Nodes are identified by the address at which clients and other nodes reach them.
+    /// </summary>
     public static void LearnOwnAddress(CommandContext context, ClusterState cluster, ClusterBootstrap gathering)
     {
         if (gathering.IsAnnounced || !IPEndPoint.TryParse(context.Session.LocalAddress, out IPEndPoint? local) || IPAddress.IsLoopback(local.Address))

@@ -11,7 +11,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>CLUSTER, READONLY, READWRITE and ASKING. A node without shards replies that cluster support is disabled, in the wording that clients check for. A router's client always gets that reply, because it must see a single server.</summary>
+/// <summary>
+/// CLUSTER, READONLY, READWRITE and ASKING. A node without shards replies that cluster support is disabled, in the wording that clients check for. A router's
+/// client always gets that reply, because it must see a single server.
+/// </summary>
 internal static class ClusterCommands
 {
     private static ReadOnlySpan<byte> NotKnownYet => "CLUSTERDOWN This node has not heard yet which shard has which slots"u8;
@@ -28,7 +31,8 @@ internal static class ClusterCommands
     {
         if (FindKnown(context) is { } cluster)
         {
-            string info = ClusterText.Info(cluster, context.Settings.RequiresFullCoverage) + (context.Settings.RepliesAsRedis8 ? ClusterText.MigrationInfo(context.Engine) : "");
+            string info = ClusterText.Info(cluster, context.Settings.RequiresFullCoverage)
+                + (context.Settings.RepliesAsRedis8 ? ClusterText.MigrationInfo(context.Engine) : "");
             context.Reply.Verbatim(Encoding.ASCII.GetBytes(info), "txt"u8);
         }
     }
@@ -49,7 +53,8 @@ internal static class ClusterCommands
         }
 
         ReplyWriter reply = context.Reply;
-        var ranges = cluster.View.Map!.Shards.SelectMany(name => cluster.View.Map.RangesOf(name).Select(range => (Shard: cluster.View.Find(name)!, Range: range)))
+        var ranges = cluster.View.Map!.Shards.SelectMany(
+            name => cluster.View.Map.RangesOf(name).Select(range => (Shard: cluster.View.Find(name)!, Range: range)))
             .OrderBy(owned => owned.Range.First).ToList();
         reply.Array(ranges.Count);
         foreach ((Shard shard, SlotRange range) in ranges)

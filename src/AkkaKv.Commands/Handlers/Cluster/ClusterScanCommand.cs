@@ -8,7 +8,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>CLUSTERSCAN. The gates have treated the cursor as a key, so this node serves its slot; <see cref="ClusterCursor"/> says why no key is missed.</summary>
+/// <summary>
+/// CLUSTERSCAN. The gates have treated the cursor as a key, so this node serves its slot; <see cref="ClusterCursor"/> says why no key is missed.
+/// </summary>
 internal static class ClusterScanCommand
 {
     private const long DefaultCount = 10;

@@ -17,7 +17,8 @@ internal static class ClusterText
         long ownEpoch = cluster.View.Find(cluster.ShardName)?.Epoch ?? 0;
         (string Name, object Value)[] fields =
         [
-            ("cluster_state", map.AssignedCount == KeySlot.Count && !(cluster.HasUncoveredSlots && stopsAtGap) && cluster is { Bootstrap: null, SettingsWait: not { IsOn: true } } ? "ok" : "fail"),
+            ("cluster_state", map.AssignedCount == KeySlot.Count && !(cluster.HasUncoveredSlots && stopsAtGap)
+                && cluster is { Bootstrap: null, SettingsWait: not { IsOn: true } } ? "ok" : "fail"),
             ("cluster_slots_assigned", map.AssignedCount),
             ("cluster_slots_ok", map.AssignedCount - silent),
             ("cluster_slots_pfail", 0),
@@ -39,7 +40,8 @@ internal static class ClusterText
     {
         int tasks = engine.Server.SlotTasks?.GetAll().Count(task => task.EndedAtMs is null) ?? 0;
         return string.Create(
-            CultureInfo.InvariantCulture, $"cluster_slot_migration_active_tasks:{tasks}\r\ncluster_slot_migration_active_trim_running:{(engine.ForeignKeys.IsRemoving ? 1 : 0)}\r\n");
+            CultureInfo.InvariantCulture,
+            $"cluster_slot_migration_active_tasks:{tasks}\r\ncluster_slot_migration_active_trim_running:{(engine.ForeignKeys.IsRemoving ? 1 : 0)}\r\n");
     }
 
     /// <summary>CLUSTER NODES, one line per node.</summary>
@@ -60,7 +62,10 @@ internal static class ClusterText
         }
     }
 
-    /// <summary>A node's line without its slots. The bus port is 0, because there is no bus. The link state comes from the sentinels. The epoch is the greater of the shard's failover epoch and the slot map's version.</summary>
+    /// <summary>
+    /// A node's line without its slots. The bus port is 0, because there is no bus. The link state comes from the sentinels. The epoch is the greater of the
+    /// shard's failover epoch and the slot map's version.
+    /// </summary>
     public static string Node(ClusterState cluster, Shard shard, ShardNode node)
     {
         bool isMaster = node == shard.Master;
@@ -68,6 +73,7 @@ internal static class ClusterText
         string hostname = shard.HostnameOf(node) is { Length: > 0 } name ? $",{name}" : "";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{node.Id} {node.Host}:{node.Port}@0{hostname} {flags} {(isMaster ? "-" : shard.Master.Id)} 0 0 {Math.Max(cluster.View.Map!.Version, shard.Epoch)} {(node.IsDown ? "disconnected" : "connected")}");
+            $"{node.Id} {node.Host}:{node.Port}@0{hostname} {flags} {(isMaster ? "-" : shard.Master.Id)} 0 0 "
+                + $"{Math.Max(cluster.View.Map!.Version, shard.Epoch)} {(node.IsDown ? "disconnected" : "connected")}");
     }
 }

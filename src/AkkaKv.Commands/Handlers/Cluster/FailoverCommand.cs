@@ -2,7 +2,10 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>CLUSTER FAILOVER [FORCE|TAKEOVER], sent to a replica: the master hands over its role, and no write is lost. Only the sentinels replace a dead master, based on the replicas' data; this command cannot force that.</summary>
+/// <summary>
+/// CLUSTER FAILOVER [FORCE|TAKEOVER], sent to a replica: the master hands over its role, and no write is lost. Only the sentinels replace a dead master, based
+/// on the replicas' data; this command cannot force that.
+/// </summary>
 internal static class FailoverCommand
 {
     public static void Run(CommandContext context)

@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>Redis's atomic slot migration, which an operator starts at the target. The target only requests an ordinary slot move from the source and reports its progress, so the source still decides when the slots change owner.</summary>
+/// <summary>
+/// Redis's atomic slot migration, which an operator starts at the target. The target only requests an ordinary slot move from the source and reports its
+/// progress, so the source still decides when the slots change owner.
+/// </summary>
 internal static class MigrationCommand
 {
     private const int TaskIdLength = 40;
@@ -83,7 +86,8 @@ internal static class MigrationCommand
         }
         else if (ClusterCommands.Find(context) is not null)
         {
-            context.Reply.Error("ERR CLUSTER SYNCSLOTS is internal to Redis and Valkey. Slots move only between AkkaKv nodes, by CLUSTER MIGRATION IMPORT or CLUSTER MIGRATESLOTS"u8);
+            context.Reply.Error("ERR CLUSTER SYNCSLOTS is internal to Redis and Valkey. Slots move only between AkkaKv nodes, by CLUSTER MIGRATION IMPORT or "u8
+                + "CLUSTER MIGRATESLOTS"u8);
         }
     }
 
@@ -166,7 +170,9 @@ internal static class MigrationCommand
         }
 
         int overlap = slots.FindIndex(range => running.Slots.Any(other => other.First <= range.Last && range.First <= other.Last));
-        return overlap < 0 ? "ERR another ASM task is already in progress" : $"ERR overlapping import exists for slot range: {slots[overlap].First}-{slots[overlap].Last}";
+        return overlap < 0
+            ? "ERR another ASM task is already in progress"
+            : $"ERR overlapping import exists for slot range: {slots[overlap].First}-{slots[overlap].Last}";
     }
 
     /// <summary>Parses "ID id" or "ALL". For ALL the id is null.</summary>

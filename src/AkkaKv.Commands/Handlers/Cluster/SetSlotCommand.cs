@@ -8,7 +8,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>CLUSTER SETSLOT, with which tools such as <c>redis-cli --cluster reshard</c> move a slot key by key. Here MIGRATING starts moving the whole slot, batched with slots named shortly after it. So the tool finds no keys to migrate, and NODE only confirms the move.</summary>
+/// <summary>
+/// CLUSTER SETSLOT, with which tools such as <c>redis-cli --cluster reshard</c> move a slot key by key. Here MIGRATING starts moving the whole slot, batched
+/// with slots named shortly after it. So the tool finds no keys to migrate, and NODE only confirms the move.
+/// </summary>
 internal static class SetSlotCommand
 {
     public static void Run(CommandContext context)
@@ -65,7 +68,10 @@ internal static class SetSlotCommand
         }
     }
 
-    /// <summary>Validates Valkey's TIMEOUT option and counts the arguments before it. The option limits the wait for replicas to learn the slot's state. It has no effect here, because they learn it from the sentinels.</summary>
+    /// <summary>
+    /// Validates Valkey's TIMEOUT option and counts the arguments before it. The option limits the wait for replicas to learn the slot's state. It has no
+    /// effect here, because they learn it from the sentinels.
+    /// </summary>
     private static bool TryReadTimeouts(CommandContext context, out int count)
     {
         count = context.Args.Count;
@@ -109,7 +115,8 @@ internal static class SetSlotCommand
         }
         else
         {
-            context.Reply.Error("ERR A slot can only be moved together with its keys. Run CLUSTER SETSLOT MIGRATING or CLUSTER MIGRATESLOTS on the master that owns it"u8);
+            context.Reply.Error(
+                "ERR A slot can only be moved together with its keys. Run CLUSTER SETSLOT MIGRATING or CLUSTER MIGRATESLOTS on the master that owns it"u8);
         }
     }
 

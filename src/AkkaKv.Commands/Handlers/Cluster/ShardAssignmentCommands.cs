@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>The commands with which <c>redis-cli --cluster add-node</c> and <c>del-node</c> assign nodes to shards. They work only if the sentinels manage the shard assignments, not if the configuration declares them.</summary>
+/// <summary>
+/// The commands with which <c>redis-cli --cluster add-node</c> and <c>del-node</c> assign nodes to shards. They work only if the sentinels manage the shard
+/// assignments, not if the configuration declares them.
+/// </summary>
 internal static class ShardAssignmentCommands
 {
     /// <summary>CLUSTER MEET host port [port]. In a running cluster it is not needed: nodes with the cluster's secret and seeds find each other.</summary>

@@ -18,7 +18,10 @@ internal static class SlotArguments
         return isSlot;
     }
 
-    /// <summary>Parses slot ranges from argument <paramref name="first"/> to the end, then sorts and merges them. The caller has checked that the arguments come in pairs.</summary>
+    /// <summary>
+    /// Parses slot ranges from argument <paramref name="first"/> to the end, then sorts and merges them. The caller has checked that the arguments come in
+    /// pairs.
+    /// </summary>
     public static List<SlotRange>? ReadRanges(CommandContext context, int first)
     {
         for (int i = first; i < context.Args.Count; i++)

@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys that this shard serves; <see cref="ForeignKeys"/> handles all others. From a master's stream or a file, the command removes all named slots, even on a node without shards.</summary>
+/// <summary>
+/// CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys that this shard serves; <see cref="ForeignKeys"/> handles all others. From a master's stream
+/// or a file, the command removes all named slots, even on a node without shards.
+/// </summary>
 internal static class SlotFlushCommands
 {
     private const int KeysPerCommand = 128;
@@ -113,7 +116,8 @@ internal static class SlotFlushCommands
         }
         else
         {
-            context.Reply.Error($"ERR Slot {needed} has stray keys here, which may exist nowhere else. CLUSTER DELSTRAYKEYS keeps the data files aside and removes them");
+            context.Reply.Error(
+                $"ERR Slot {needed} has stray keys here, which may exist nowhere else. CLUSTER DELSTRAYKEYS keeps the data files aside and removes them");
         }
     }
 

@@ -151,7 +151,9 @@ internal static class SlotMoveCommands
         }
     }
 
-    /// <summary>CLUSTER DELSTRAYKEYS: removes, in the background, the keys of other shards' slots that no move accounts for. Answers how many there are.</summary>
+    /// <summary>
+    /// CLUSTER DELSTRAYKEYS: removes, in the background, the keys of other shards' slots that no move accounts for. Answers how many there are.
+    /// </summary>
     public static void DeleteStrayKeys(CommandContext context)
     {
         if (ClusterCommands.FindKnown(context) is null)

@@ -43,7 +43,9 @@ internal static class SlotStatsCommand
         }
 
         IEnumerable<int> owned = Enumerable.Range(query.Range.First, query.Range.Count).Where(cluster.Owns);
-        List<int> slots = query.Order is { } order ? [.. owned.OrderBy(slot => (query.IsAscending ? 1 : -1) * order.Read(engine, bytes, slot)).Take(query.Limit)] : [.. owned];
+        List<int> slots = query.Order is { } order
+            ? [.. owned.OrderBy(slot => (query.IsAscending ? 1 : -1) * order.Read(engine, bytes, slot)).Take(query.Limit)]
+            : [.. owned];
         ReplyWriter reply = context.Reply;
         reply.Array(slots.Count);
         foreach (int slot in slots)

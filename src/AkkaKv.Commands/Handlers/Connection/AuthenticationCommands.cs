@@ -94,7 +94,8 @@ internal static class AuthenticationCommands
         if (context.Engine.MustAuthenticate(session))
         {
             context.Reply.Error(
-                "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time"u8);
+                "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> option can be used to "u8
+                    + "authenticate the client and select the RESP protocol version at the same time"u8);
             return;
         }
 
@@ -141,7 +142,9 @@ internal static class AuthenticationCommands
         }
 
         // The user may exist in the cluster's settings, which this node has not received yet.
-        context.Reply.Error(context.Engine.Cluster?.SettingsWait is { IsOn: true } && !ClusterSettingsWait.IsSource(context.Engine) ? ClusterSettingsWait.Error : ErrorText.WrongPass);
+        context.Reply.Error(context.Engine.Cluster?.SettingsWait is { IsOn: true } && !ClusterSettingsWait.IsSource(context.Engine)
+            ? ClusterSettingsWait.Error
+            : ErrorText.WrongPass);
         return false;
     }
 }

@@ -52,7 +52,8 @@ internal static class ClientCommands
         var text = new StringBuilder();
 
         // For a blocked client, a router shows the line from the shard where it is blocked instead of its usual line.
-        foreach (ClientSession session in sessions.Where(session => RouterSessions.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
+        foreach (ClientSession session in sessions.Where(
+            session => RouterSessions.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
         {
             ClientDescription.Append(text, session, context.NowMs, session == context.Session ? context.Args : default, context.Settings.RepliesAsRedis8);
             text.Append('\n');
@@ -97,7 +98,8 @@ internal static class ClientCommands
 
         if (!ClientNames.TryRead(context.Args[3], out string value))
         {
-            context.Reply.Error($"ERR {(context.Settings.RepliesAsRedis8 ? option : option.ToLowerInvariant())} cannot contain spaces, newlines or special characters.");
+            context.Reply.Error(
+                $"ERR {(context.Settings.RepliesAsRedis8 ? option : option.ToLowerInvariant())} cannot contain spaces, newlines or special characters.");
             return;
         }
 

@@ -26,11 +26,16 @@ internal static class ClientDescription
         text.Append(
             CultureInfo.InvariantCulture,
             $"id={session.Id} addr={session.ShownAddress} laddr={session.ShownLocalAddress} fd={session.Host.SocketNumber} name={session.Name}"
-            + $" age={Seconds(nowMs - session.CreatedAtMs)} idle={Seconds(nowMs - session.LastInteractionMs)} flags={Flags(session, asRedis8)} db={session.DatabaseIndex}"
-            + $" sub={session.Subscriptions?.ChannelCount ?? 0} psub={session.Subscriptions?.PatternCount ?? 0} ssub={session.Subscriptions?.ShardChannelCount ?? 0}"
-            + $" multi={session.Transaction?.Commands.Count ?? -1}{watched} qbuf={buffers.Received} qbuf-free={buffers.ReceiveFree} argv-mem={ArgumentBytes(session, running)} multi-mem={queuedBytes}"
-            + $" rbs={session.Output.Capacity} rbp={session.Output.Capacity} obl={replyBytes} oll=0 omem={buffers.Unsent}{sharing} tot-mem={ClientMemory.Of(session)}"
-            + $" events=r cmd={LastCommand(session, running)?.FullName ?? "NULL"} user={session.User} redir={session.Tracking?.RedirectTo ?? -1} resp={session.Reply.RespVersion}"
+            + $" age={Seconds(nowMs - session.CreatedAtMs)} idle={Seconds(nowMs - session.LastInteractionMs)} flags={Flags(session, asRedis8)} "
+            + $"db={session.DatabaseIndex}"
+            + $" sub={session.Subscriptions?.ChannelCount ?? 0} psub={session.Subscriptions?.PatternCount ?? 0} "
+            + $"ssub={session.Subscriptions?.ShardChannelCount ?? 0}"
+            + $" multi={session.Transaction?.Commands.Count ?? -1}{watched} qbuf={buffers.Received} qbuf-free={buffers.ReceiveFree} "
+            + $"argv-mem={ArgumentBytes(session, running)} multi-mem={queuedBytes}"
+            + $" rbs={session.Output.Capacity} rbp={session.Output.Capacity} obl={replyBytes} oll=0 omem={buffers.Unsent}{sharing} "
+            + $"tot-mem={ClientMemory.Of(session)}"
+            + $" events=r cmd={LastCommand(session, running)?.FullName ?? "NULL"} user={session.User} redir={session.Tracking?.RedirectTo ?? -1} "
+            + $"resp={session.Reply.RespVersion}"
             + $" lib-name={session.LibraryName} lib-ver={session.LibraryVersion}");
         if (asRedis8)
         {

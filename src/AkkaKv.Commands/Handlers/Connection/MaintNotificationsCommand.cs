@@ -2,10 +2,14 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
-/// <summary>CLIENT MAINT_NOTIFICATIONS ON|OFF [MOVING-ENDPOINT-TYPE type], a command of Redis's commercial servers that many libraries send when they connect. The endpoint type is ignored: clients get the addresses that the nodes announce.</summary>
+/// <summary>
+/// CLIENT MAINT_NOTIFICATIONS ON|OFF [MOVING-ENDPOINT-TYPE type], a command of Redis's commercial servers that many libraries send when they connect. The
+/// endpoint type is ignored: clients get the addresses that the nodes announce.
+/// </summary>
 internal static class MaintNotificationsCommand
 {
-    private static readonly byte[][] EndpointTypes = ["internal-ip"u8.ToArray(), "external-ip"u8.ToArray(), "internal-fqdn"u8.ToArray(), "external-fqdn"u8.ToArray(), "none"u8.ToArray()];
+    private static readonly byte[][] EndpointTypes = ["internal-ip"u8.ToArray(), "external-ip"u8.ToArray(), "internal-fqdn"u8.ToArray(),
+        "external-fqdn"u8.ToArray(), "none"u8.ToArray()];
 
     public static void Run(CommandContext context)
     {

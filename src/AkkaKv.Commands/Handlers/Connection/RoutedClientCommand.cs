@@ -31,7 +31,10 @@ internal static class RoutedClientCommand
         }
     }
 
-    /// <summary>CLIENT ROUTED id. The client keeps the same id at every master, and is served only by a master: a replica refuses its requests, and the router retries them at the next master.</summary>
+    /// <summary>
+    /// CLIENT ROUTED id. The client keeps the same id at every master, and is served only by a master: a replica refuses its requests, and the router retries
+    /// them at the next master.
+    /// </summary>
     private static void Introduce(CommandContext context)
     {
         if (context.Args.Count != 3)
@@ -46,7 +49,8 @@ internal static class RoutedClientCommand
             return;
         }
 
-        // Set before the rename, which fails if the client's broken connection still holds the id. The router then continues without the id, but relies on the other effects.
+        // Set before the rename, which fails if the client's broken connection still holds the id. The router then continues without the id, but relies on the
+        // other effects.
         context.Session.IsRouted = true;
 
         // The client's writes on other connections came before this request.
@@ -74,7 +78,10 @@ internal static class RoutedClientCommand
         context.Reply.Bulk(context.Session.RouterChallenge);
     }
 
-    /// <summary>TRUST proof id address local-address age-ms. Without an address the connection is shared. The reply is the node's run id, whether the client was dismissed, and whether the node is a replica.</summary>
+    /// <summary>
+    /// TRUST proof id address local-address age-ms. Without an address the connection is shared. The reply is the node's run id, whether the client was
+    /// dismissed, and whether the node is a replica.
+    /// </summary>
     private static void Trust(CommandContext context)
     {
         (ClientSession session, CommandEngine engine, Arguments args) = (context.Session, context.Engine, context.Args);
@@ -103,7 +110,10 @@ internal static class RoutedClientCommand
         }
 
         session.CreatedAtMs = context.NowMs - ageMs;
-        session.Router = new RouterLink(Encoding.UTF8.GetString(args[5]), Encoding.UTF8.GetString(args[6])) { Role = args[5].IsEmpty ? RouterLinkRole.Shared : RouterLinkRole.Extra };
+        session.Router = new RouterLink(Encoding.UTF8.GetString(args[5]), Encoding.UTF8.GetString(args[6]))
+        {
+            Role = args[5].IsEmpty ? RouterLinkRole.Shared : RouterLinkRole.Extra,
+        };
         context.Reply.Array(3);
         context.Reply.Bulk(engine.Server.Facts.RunId);
         context.Reply.Integer(engine.Routers.WasDismissed(id) ? 1 : 0);

@@ -249,7 +249,8 @@ internal static class TrackingCommands
             {
                 if (Overlap(added[i], added[j]))
                 {
-                    return $"ERR Prefix '{Text(added[i])}' overlaps with another provided prefix '{Text(added[j])}'. Prefixes for a single client must not overlap.";
+                    return $"ERR Prefix '{Text(added[i])}' overlaps with another provided prefix '{Text(added[j])}'. "
+                        + $"Prefixes for a single client must not overlap.";
                 }
             }
         }

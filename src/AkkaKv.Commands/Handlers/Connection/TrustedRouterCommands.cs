@@ -13,7 +13,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
-/// <summary>The forms of CLIENT ROUTED by which a router that knows the cluster's secret keeps its clients' state at this node. None needs the rights of the connection's user.</summary>
+/// <summary>
+/// The forms of CLIENT ROUTED by which a router that knows the cluster's secret keeps its clients' state at this node. None needs the rights of the
+/// connection's user.
+/// </summary>
 internal static class TrustedRouterCommands
 {
     private const int FirstArgument = 3;
@@ -180,7 +183,9 @@ internal static class TrustedRouterCommands
         context.Reply.Ok();
     }
 
-    /// <summary>LASTID key: what <c>$</c> means in XREAD now, so that the router can go on waiting at another master. Null if this node does not serve the key.</summary>
+    /// <summary>
+    /// LASTID key: what <c>$</c> means in XREAD now, so that the router can go on waiting at another master. Null if this node does not serve the key.
+    /// </summary>
     private static void ReplyWithLastId(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[FirstArgument];
@@ -194,7 +199,10 @@ internal static class TrustedRouterCommands
         context.Reply.Id(entry.Exists && entry.Type == DataType.Stream ? context.Database.ReadStream(entry).LastId : StreamId.Min);
     }
 
-    /// <summary>REPORT [id command]…: these clients were active on other connections. The reply has the settings that the router applies to its clients, and then this master's condition.</summary>
+    /// <summary>
+    /// REPORT [id command]…: these clients were active on other connections. The reply has the settings that the router applies to its clients, and then this
+    /// master's condition.
+    /// </summary>
     private static void Report(CommandContext context)
     {
         CommandEngine engine = context.Engine;

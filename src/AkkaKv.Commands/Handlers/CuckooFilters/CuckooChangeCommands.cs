@@ -79,7 +79,8 @@ internal static class CuckooChangeCommands
     /// <summary>Once the filter is denied a layer, all further items are refused too, so that replicas can get a prefix of the request.</summary>
     private static void AddMany(CommandContext context, bool onlyIfAbsent)
     {
-        if (!TryReadOptions(context, out long? capacity, out bool mustExist, out int first) || !TryOpen(context, capacity, mustExist, out CuckooEditor filter, out bool isNew))
+        if (!TryReadOptions(context, out long? capacity, out bool mustExist, out int first)
+            || !TryOpen(context, capacity, mustExist, out CuckooEditor filter, out bool isNew))
         {
             return;
         }
@@ -179,7 +180,8 @@ internal static class CuckooChangeCommands
     private static FilterInsertResult AddItem(CommandContext context, CuckooEditor filter, ReadOnlySpan<byte> item, bool onlyIfAbsent)
     {
         FilterInsertResult outcome = filter.Add(item, onlyIfAbsent);
-        if (outcome != FilterInsertResult.NeedsLayer || filter.NextLayerBytes == 0 || !LargeAllocationCheck.Fits(context, filter.View.DataBytes, filter.NextLayerBytes))
+        if (outcome != FilterInsertResult.NeedsLayer || filter.NextLayerBytes == 0
+            || !LargeAllocationCheck.Fits(context, filter.View.DataBytes, filter.NextLayerBytes))
         {
             return outcome;
         }

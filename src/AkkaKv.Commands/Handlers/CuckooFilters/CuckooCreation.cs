@@ -37,7 +37,8 @@ internal static class CuckooCreation
         {
             context.Reply.Error("Capacity must be in the range [2 * BUCKETSIZE, 1073741824]"u8);
         }
-        else if (ProbabilisticFilterHelpers.IsKeyFree(context, DataType.Cuckoo) && TryCreate(context, CuckooHeader.For(capacity, bucketSize, iterationsMax, expansion), out _))
+        else if (ProbabilisticFilterHelpers.IsKeyFree(context, DataType.Cuckoo)
+            && TryCreate(context, CuckooHeader.For(capacity, bucketSize, iterationsMax, expansion), out _))
         {
             context.Reply.Ok();
         }
@@ -54,7 +55,8 @@ internal static class CuckooCreation
         int bucketSize = settings.Get(Setting.CuckooBucketSize);
         filter = default;
         return IsCapacity(items, bucketSize)
-            ? TryCreate(context, CuckooHeader.For(items, bucketSize, settings.Get(Setting.CuckooIterationsMax), settings.Get(Setting.CuckooExpansion)), out filter)
+            ? TryCreate(
+                context, CuckooHeader.For(items, bucketSize, settings.Get(Setting.CuckooIterationsMax), settings.Get(Setting.CuckooExpansion)), out filter)
             : ProbabilisticFilterHelpers.Refuse(context, "Could not create filter: cf-initial-size must be at least twice cf-bucket-size"u8);
     }
 

@@ -6,7 +6,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.CuckooFilters;
 
-/// <summary>CF.EXISTS, CF.MEXISTS, CF.COUNT, CF.INFO and CF.DEBUG. As in Redis, for the first three a key of another type has no items and causes no error.</summary>
+/// <summary>
+/// CF.EXISTS, CF.MEXISTS, CF.COUNT, CF.INFO and CF.DEBUG. As in Redis, for the first three a key of another type has no items and causes no error.
+/// </summary>
 internal static class CuckooReadCommands
 {
     // CF.INFO's size includes Redis's own structures. MEMORY USAGE tells what the filter takes here.
@@ -22,7 +24,8 @@ internal static class CuckooReadCommands
     }
 
     public static void Count(CommandContext context) =>
-        context.Reply.Integer(context.LookupRead(context.Args[1]) is { Exists: true, Type: DataType.Cuckoo } entry ? entry.ReadCuckoo().CountOf(context.Args[2]) : 0);
+        context.Reply.Integer(
+            context.LookupRead(context.Args[1]) is { Exists: true, Type: DataType.Cuckoo } entry ? entry.ReadCuckoo().CountOf(context.Args[2]) : 0);
 
     public static void Info(CommandContext context)
     {

@@ -27,7 +27,9 @@ internal static class ProbabilisticFilterHelpers
         return false;
     }
 
-    /// <summary>Signals a new filter and propagates its header. The original command takes some parameters from settings, which may differ on replicas.</summary>
+    /// <summary>
+    /// Signals a new filter and propagates its header. The original command takes some parameters from settings, which may differ on replicas.
+    /// </summary>
     public static void Created(CommandContext context, ReadOnlySpan<byte> loadCommand, ReadOnlySpan<byte> header)
     {
         context.SignalModified(context.Args[1]);
@@ -52,7 +54,9 @@ internal static class ProbabilisticFilterHelpers
         }
     }
 
-    /// <summary>Replies to SCANDUMP with the first chunk of <paramref name="rest"/>. Positions count bytes from 1, and each chunk is sent with the position after it.</summary>
+    /// <summary>
+    /// Replies to SCANDUMP with the first chunk of <paramref name="rest"/>. Positions count bytes from 1, and each chunk is sent with the position after it.
+    /// </summary>
     public static void ReplyChunk(CommandContext context, long position, ReadOnlySpan<byte> rest)
     {
         ReadOnlySpan<byte> chunk = rest[..Math.Min(rest.Length, FilterLimits.ChunkBytesMax)];
@@ -69,6 +73,8 @@ internal static class ProbabilisticFilterHelpers
         context.Reply.Bulk(header);
     }
 
-    /// <summary>A letter of an option of INSERT in lower case. Redis tells these options apart by single letters, and its replication stream has them as they were sent.</summary>
+    /// <summary>
+    /// A letter of an option of INSERT in lower case. Redis tells these options apart by single letters, and its replication stream has them as they were sent.
+    /// </summary>
     public static char LetterOf(ReadOnlySpan<byte> option, int index) => index < option.Length ? char.ToLowerInvariant((char)option[index]) : '\0';
 }

@@ -2,7 +2,9 @@ using AkkaKv.Keyspace.Geo;
 
 namespace AkkaKv.Commands.Handlers.Geo;
 
-/// <summary>The area of BYPOLYGON. As in Valkey its edges are straight lines in the plane of longitude and latitude, so it does not cross the 180th meridian.</summary>
+/// <summary>
+/// The area of BYPOLYGON. As in Valkey its edges are straight lines in the plane of longitude and latitude, so it does not cross the 180th meridian.
+/// </summary>
 internal sealed class GeoPolygon
 {
     private readonly GeoPoint[] _vertices;
@@ -11,7 +13,8 @@ internal sealed class GeoPolygon
     {
         _vertices = vertices;
         Bounds = new GeoBounds(
-            vertices.Min(vertex => vertex.Longitude), vertices.Min(vertex => vertex.Latitude), vertices.Max(vertex => vertex.Longitude), vertices.Max(vertex => vertex.Latitude));
+            vertices.Min(vertex => vertex.Longitude), vertices.Min(vertex => vertex.Latitude), vertices.Max(vertex => vertex.Longitude),
+            vertices.Max(vertex => vertex.Latitude));
         Center = MeanDirection(vertices);
     }
 

@@ -14,7 +14,10 @@ internal static class GeoReplies
     private const int DistanceScale = 10_000;
     private const byte DistanceDecimals = 4;
 
-    /// <summary>Writes a distance with four decimals, as a bulk string even in RESP3. As in Redis, the distance times 10,000 is rounded half to even, and NaN (for some antipodal points) becomes the lowest integer.</summary>
+    /// <summary>
+    /// Writes a distance with four decimals, as a bulk string even in RESP3. As in Redis, the distance times 10,000 is rounded half to even, and NaN (for some
+    /// antipodal points) becomes the lowest integer.
+    /// </summary>
     public static void Distance(this ReplyWriter reply, double distance)
     {
         double scaled = Math.Round(distance * DistanceScale, MidpointRounding.ToEven);

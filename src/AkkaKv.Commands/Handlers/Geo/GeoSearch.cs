@@ -44,7 +44,9 @@ internal static class GeoSearch
         return matches;
     }
 
-    /// <summary>Returns the first matches in the requested order. Ties keep their order if all matches are wanted; otherwise <see cref="PartialSort"/> decides it.</summary>
+    /// <summary>
+    /// Returns the first matches in the requested order. Ties keep their order if all matches are wanted; otherwise <see cref="PartialSort"/> decides it.
+    /// </summary>
     public static IEnumerable<GeoMatch> Sort(List<GeoMatch> matches, GeoOrder order, int wanted)
     {
         if (order == GeoOrder.None || wanted == 0)
@@ -60,7 +62,9 @@ internal static class GeoSearch
         PartialSort.Sort(
             CollectionsMarshal.AsSpan(matches),
             wanted,
-            order == GeoOrder.NearestFirst ? (left, right) => left.Distance.CompareTo(right.Distance) : (left, right) => right.Distance.CompareTo(left.Distance));
+            order == GeoOrder.NearestFirst
+                ? (left, right) => left.Distance.CompareTo(right.Distance)
+                : (left, right) => right.Distance.CompareTo(left.Distance));
         return matches.Take(wanted);
     }
 }

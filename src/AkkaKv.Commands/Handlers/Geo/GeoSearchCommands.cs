@@ -7,7 +7,10 @@ namespace AkkaKv.Commands.Handlers.Geo;
 /// <summary>GEOSEARCH, GEOSEARCHSTORE, GEORADIUS and GEORADIUSBYMEMBER with their read-only forms.</summary>
 internal static class GeoSearchCommands
 {
-    /// <summary>GEOSEARCH key FROMMEMBER member | FROMLONLAT lon lat BYRADIUS radius unit | BYBOX width height unit [ASC|DESC] [COUNT n [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH].</summary>
+    /// <summary>
+    /// GEOSEARCH key FROMMEMBER member | FROMLONLAT lon lat BYRADIUS radius unit | BYBOX width height unit [ASC|DESC] [COUNT n [ANY]] [WITHCOORD] [WITHDIST]
+    /// [WITHHASH].
+    /// </summary>
     /// <remarks>BYPOLYGON count lon lat [lon lat ...] replaces both FROM and BY.</remarks>
     public static void Search(CommandContext context) => Execute(context, GeoSearchForm.Search, mayStore: false);
 

@@ -45,7 +45,10 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         return true;
     }
 
-    /// <summary>Nine cells that cover the shape, the center cell first; unneeded cells are empty. The order is Redis's, because it determines the order of unsorted results.</summary>
+    /// <summary>
+    /// Nine cells that cover the shape, the center cell first; unneeded cells are empty. The order is Redis's, because it determines the order of unsorted
+    /// results.
+    /// </summary>
     public GeoCell[] Cover()
     {
         GeoBounds bounds = Polygon?.Bounds ?? Bounds();

@@ -1,6 +1,9 @@
 namespace AkkaKv.Commands.Handlers.Geo;
 
-/// <summary>Sorts only the first elements of an array: a quicksort that skips partitions outside the wanted range (Bentley and McIlroy, Engineering a Sort Function, 1993). Redis uses the same unstable sort, so the choice of pivots decides which equally distant members are returned.</summary>
+/// <summary>
+/// Sorts only the first elements of an array: a quicksort that skips partitions outside the wanted range (Bentley and McIlroy, Engineering a Sort Function,
+/// 1993). Redis uses the same unstable sort, so the choice of pivots decides which equally distant members are returned.
+/// </summary>
 internal static class PartialSort
 {
     private const int InsertionBelow = 7;

@@ -3,7 +3,8 @@ using AkkaKv.Commands.Parameters;
 namespace AkkaKv.Commands.Handlers.Hashes;
 
 /// <summary>
-/// The fields that the running command has changed in the hash at argument 1, as positions in its request. Field events name them, and so do the commands that are propagated.
+/// The fields that the running command has changed in the hash at argument 1, as positions in its request. Field events name them, and so do the commands that
+/// are propagated.
 /// </summary>
 internal sealed class ChangedFields(CommandContext context)
 {
@@ -46,7 +47,8 @@ internal sealed class ChangedFields(CommandContext context)
         KeyspaceEvents configured = context.Settings.NotifyKeyspaceEvents;
         if (context.Engine.PubSub.WantsFieldEvents(configured))
         {
-            context.Engine.PubSub.PublishFieldEvent(configured, name, key, _arguments.ConvertAll(argument => context.Args[argument].ToArray()), context.Database.Index);
+            context.Engine.PubSub.PublishFieldEvent(
+                configured, name, key, _arguments.ConvertAll(argument => context.Args[argument].ToArray()), context.Database.Index);
         }
     }
 
@@ -89,7 +91,9 @@ internal sealed class ChangedFields(CommandContext context)
     }
 
     /// <summary>Propagates HPERSIST key FIELDS n field….</summary>
-    /// <remarks>Redis 8.8 ignores HPERSIST once the old expiry has passed, even from its master or its file. It obeys HPEXPIREAT at any time, so that goes first.</remarks>
+    /// <remarks>
+    /// Redis 8.8 ignores HPERSIST once the old expiry has passed, even from its master or its file. It obeys HPEXPIREAT at any time, so that goes first.
+    /// </remarks>
     public void PropagatePersist()
     {
         PropagateExpiry(DistantExpiryMs);

@@ -10,7 +10,10 @@ internal static class HashLookup
     public static HashView ReadHash(this CommandContext context, Entry entry) =>
         context.IgnoresExpiry ? context.Database.ReadHash(entry) : context.Database.ReadHash(entry, context.NowMs);
 
-    /// <summary>Opens a hash for a command that changes the fields at argument 2 and every <paramref name="step"/> arguments after it. Creates a missing hash, to which the caller must add a field. If the key has another type, writes the error and returns false.</summary>
+    /// <summary>
+    /// Opens a hash for a command that changes the fields at argument 2 and every <paramref name="step"/> arguments after it. Creates a missing hash, to which
+    /// the caller must add a field. If the key has another type, writes the error and returns false.
+    /// </summary>
     public static bool TryOpenHash(this CommandContext context, ReadOnlySpan<byte> key, int step, out HashEditor hash)
     {
         hash = default;
@@ -23,7 +26,10 @@ internal static class HashLookup
         return true;
     }
 
-    /// <summary>Removes the expired fields among those at argument <paramref name="first"/> and every <paramref name="step"/> arguments after it. A lookup removes only a limited number, and replicas must not find values that the command did not. Returns the updated entry, which may be missing.</summary>
+    /// <summary>
+    /// Removes the expired fields among those at argument <paramref name="first"/> and every <paramref name="step"/> arguments after it. A lookup removes only
+    /// a limited number, and replicas must not find values that the command did not. Returns the updated entry, which may be missing.
+    /// </summary>
     public static Entry DropExpiredFields(this CommandContext context, ReadOnlySpan<byte> key, Entry entry, int first, int step)
     {
         if (!entry.Exists || !entry.HasExpiringFields || context.IgnoresExpiry || !context.MayExpire(key)

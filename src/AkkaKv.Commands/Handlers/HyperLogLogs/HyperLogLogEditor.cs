@@ -44,7 +44,9 @@ internal ref struct HyperLogLogEditor
     {
         if (HyperLogLogFormat.IsDense(_buffer))
         {
-            return DenseRegisters.Raise(_buffer[HyperLogLogFormat.HeaderSize..], register, value) ? RegisterUpdateResult.Raised : RegisterUpdateResult.Unchanged;
+            return DenseRegisters.Raise(_buffer[HyperLogLogFormat.HeaderSize..], register, value)
+                ? RegisterUpdateResult.Raised
+                : RegisterUpdateResult.Unchanged;
         }
 
         int header = HyperLogLogFormat.HeaderSize;

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>Maps an element to a register and a value: the position of the lowest set bit in the rest of its hash. The hash is MurmurHash64A with Redis's seed, so that HyperLogLogs from both servers can be merged.</summary>
+/// <summary>
+/// Maps an element to a register and a value: the position of the lowest set bit in the rest of its hash. The hash is MurmurHash64A with Redis's seed, so that
+/// HyperLogLogs from both servers can be merged.
+/// </summary>
 internal static class HyperLogLogElementHash
 {
     private const ulong Seed = 0xadc83b19;

@@ -2,7 +2,10 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>Redis's layout of a HyperLogLog in a string value, so that values can move between both servers: "HYLL", one byte for the encoding, three unused bytes, eight bytes for the cached estimate (little-endian; the highest bit marks it stale), then the registers.</summary>
+/// <summary>
+/// Redis's layout of a HyperLogLog in a string value, so that values can move between both servers: "HYLL", one byte for the encoding, three unused bytes,
+/// eight bytes for the cached estimate (little-endian; the highest bit marks it stale), then the registers.
+/// </summary>
 internal static class HyperLogLogFormat
 {
     /// <summary>Number of registers: a hash gives 14 bits to choose one.</summary>
@@ -30,7 +33,8 @@ internal static class HyperLogLogFormat
 
     /// <summary>Whether a value has a valid header and length. Its registers may still be corrupt.</summary>
     public static bool IsValid(ReadOnlySpan<byte> value) =>
-        value.Length >= HeaderSize && value.StartsWith(Magic) && value[EncodingOffset] <= Sparse && (value[EncodingOffset] != Dense || value.Length == DenseSize);
+        value.Length >= HeaderSize && value.StartsWith(Magic) && value[EncodingOffset] <= Sparse
+            && (value[EncodingOffset] != Dense || value.Length == DenseSize);
 
     /// <summary>Whether the registers are in the dense form.</summary>
     public static bool IsDense(ReadOnlySpan<byte> value) => value[EncodingOffset] == Dense;

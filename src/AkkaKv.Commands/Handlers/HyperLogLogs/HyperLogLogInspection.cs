@@ -73,7 +73,9 @@ internal static class HyperLogLogInspection
         }
     }
 
-    /// <summary>PFSELFTEST: adds the same elements to both encodings, and checks that they always agree and that the estimate is close to the true count.</summary>
+    /// <summary>
+    /// PFSELFTEST: adds the same elements to both encodings, and checks that they always agree and that the estimate is close to the true count.
+    /// </summary>
     public static void SelfTest(CommandContext context)
     {
         byte[] dense = new byte[DenseRegisters.Size];
@@ -88,7 +90,8 @@ internal static class HyperLogLogInspection
             (int register, byte value) = HyperLogLogElementHash.Of(element);
             DenseRegisters.Raise(dense, register, value);
             plain[register] = Math.Max(plain[register], value);
-            if (value <= SparseRegisterRun.MaxValue && SparseRegisterLocation.TryFind(sparse.AsSpan(0, sparseLength), register, out SparseRegisterLocation position)
+            if (value <= SparseRegisterRun.MaxValue
+                && SparseRegisterLocation.TryFind(sparse.AsSpan(0, sparseLength), register, out SparseRegisterLocation position)
                 && position.Run.Value < value)
             {
                 sparseLength = SparseRegisters.Raise(sparse, sparseLength, position, register, value, sparse.Length - SparseRegisters.MaxGrowth);

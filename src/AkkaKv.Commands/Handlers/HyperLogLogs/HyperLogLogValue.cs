@@ -17,7 +17,9 @@ internal static class HyperLogLogValue
     public static bool TryWrite(CommandContext context, ReadOnlySpan<byte> key, out Entry entry) =>
         context.TryWriteString(key, out entry) && IsValidOrMissing(context, entry);
 
-    /// <summary>Merges the value's registers into <paramref name="maxima"/> (one byte per register), keeping the greater of each. Returns false if the value is corrupt.</summary>
+    /// <summary>
+    /// Merges the value's registers into <paramref name="maxima"/> (one byte per register), keeping the greater of each. Returns false if the value is corrupt.
+    /// </summary>
     public static bool TryMergeInto(ReadOnlySpan<byte> value, Span<byte> maxima)
     {
         ReadOnlySpan<byte> registers = value[HyperLogLogFormat.HeaderSize..];

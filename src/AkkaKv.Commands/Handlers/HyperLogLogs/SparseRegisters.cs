@@ -1,6 +1,9 @@
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>The sparse encoding, which stores the registers as runs (<see cref="SparseRegisterRun"/>) while a value has few elements. Runs are split and merged exactly as in Redis, so the same elements give the same bytes. The methods work on the bytes after the header.</summary>
+/// <summary>
+/// The sparse encoding, which stores the registers as runs (<see cref="SparseRegisterRun"/>) while a value has few elements. Runs are split and merged exactly
+/// as in Redis, so the same elements give the same bytes. The methods work on the bytes after the header.
+/// </summary>
 internal static class SparseRegisters
 {
     /// <summary>Length of the runs of a value without elements.</summary>
@@ -19,8 +22,8 @@ internal static class SparseRegisters
     public static void WriteEmpty(Span<byte> runs) => SparseRegisterRun.WriteZeros(runs, HyperLogLogFormat.RegisterCount);
 
     /// <summary>
-    /// Raises the register at <paramref name="position"/>, which is below <paramref name="value"/>, and returns the new length of the runs; -1 when the value must become
-    /// dense instead, because it would be longer than <paramref name="maxLength"/>. Nothing has changed then.
+    /// Raises the register at <paramref name="position"/>, which is below <paramref name="value"/>, and returns the new length of the runs; -1 when the value
+    /// must become dense instead, because it would be longer than <paramref name="maxLength"/>. Nothing has changed then.
     /// </summary>
     /// <param name="buffer">The runs, followed by <see cref="MaxGrowth"/> spare bytes.</param>
     /// <param name="length">The length of the runs.</param>
@@ -73,7 +76,10 @@ internal static class SparseRegisters
         return register == HyperLogLogFormat.RegisterCount;
     }
 
-    /// <summary>Merges the runs into <paramref name="maxima"/> (one byte per register), keeping the greater value of each. Returns false unless the runs cover all registers exactly.</summary>
+    /// <summary>
+    /// Merges the runs into <paramref name="maxima"/> (one byte per register), keeping the greater value of each. Returns false unless the runs cover all
+    /// registers exactly.
+    /// </summary>
     public static bool TryMergeInto(ReadOnlySpan<byte> runs, Span<byte> maxima)
     {
         int register = 0;

@@ -7,11 +7,13 @@ internal static class CommandIntrospectionCommands
 
     public static void Count(CommandContext context) => CommandReplies.Count(context.Session.Commands, context.Reply);
 
-    public static void Info(CommandContext context) => CommandReplies.Info(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
+    public static void Info(CommandContext context) =>
+        CommandReplies.Info(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
 
     public static void Docs(CommandContext context) => CommandReplies.Docs(context.Session.Commands, context.Args, context.Reply);
 
-    public static void List(CommandContext context) => CommandReplies.List(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
+    public static void List(CommandContext context) =>
+        CommandReplies.List(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
 
     public static void GetKeys(CommandContext context)
     {

@@ -167,14 +167,17 @@ internal static class ServerInfo
         text.Fraction("used_cpu_user_children", 0, 6);
     }
 
-    /// <summary>Routers of earlier releases drop a client if a shard's INFO repeats a name. So a router of shards gets numbered lines, and removes the numbers.</summary>
+    /// <summary>
+    /// Routers of earlier releases drop a client if a shard's INFO repeats a name. So a router of shards gets numbered lines, and removes the numbers.
+    /// </summary>
     public static void WriteModules(CommandContext context, InfoText text)
     {
         text.Section("Modules");
         bool isForRouter = context.Engine.Cluster is not null && context.Session is { IsRouted: true };
         foreach ((int index, BuiltInModule module) in BuiltInModule.All.Index())
         {
-            text.Field(isForRouter ? $"module{index}" : "module", $"name={module.Name},ver={module.Version},api=1,filters=0,usedby=[],using=[],options=[{module.Options}]");
+            text.Field(isForRouter ? $"module{index}" : "module",
+                $"name={module.Name},ver={module.Version},api=1,filters=0,usedby=[],using=[],options=[{module.Options}]");
         }
     }
 
@@ -198,7 +201,8 @@ internal static class ServerInfo
             long keys = database.Count - context.Engine.ForeignKeys.CountIn(database);
             if (keys > 0)
             {
-                string facts = string.Create(CultureInfo.InvariantCulture, $"keys={keys},expires={Math.Min(keys, database.ExpiringCount)},avg_ttl={AverageTtl(context, database)}");
+                string facts = string.Create(
+                    CultureInfo.InvariantCulture, $"keys={keys},expires={Math.Min(keys, database.ExpiringCount)},avg_ttl={AverageTtl(context, database)}");
                 if (database.ExpiringHashCount > 0 || context.Settings.RepliesAsRedis8)
                 {
                     // A field of Redis 7.4. In Redis 7.0 mode it appears only if hash fields have expiry times.

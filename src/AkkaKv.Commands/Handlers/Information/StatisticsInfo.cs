@@ -109,7 +109,8 @@ internal static class StatisticsInfo
                 "cmdstat_" + row.FullName,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"calls={figures.Calls},usec={(long)microseconds},usec_per_call={perCall:0.00},rejected_calls={figures.Rejected},failed_calls={figures.Failed}"));
+                    $"calls={figures.Calls},usec={(long)microseconds},usec_per_call={perCall:0.00},rejected_calls={figures.Rejected},"
+                        + $"failed_calls={figures.Failed}"));
         }
     }
 

@@ -30,7 +30,8 @@ internal static class ArrayCommands
     public static void Trim(CommandContext context)
     {
         using var request = new JsonRequest(context);
-        if (!request.TryReadInteger(3, out long start) || !request.TryReadInteger(4, out long stop) || !TryOpen(request, context.Args[2], out JsonEditor editor, out int arrays))
+        if (!request.TryReadInteger(3, out long start) || !request.TryReadInteger(4, out long stop)
+            || !TryOpen(request, context.Args[2], out JsonEditor editor, out int arrays))
         {
             return;
         }
@@ -65,7 +66,10 @@ internal static class ArrayCommands
     /// <summary>The nearest index that an array has, or 0 if it is empty. A negative one counts from the end.</summary>
     public static int Clamp(long index, int count) => (int)Math.Max(0, index < 0 ? index + count : Math.Min(index, count - 1));
 
-    /// <summary>Opens the document and counts the arrays that the path selects. Their elements count against the work budget, since a path may select a long array many times.</summary>
+    /// <summary>
+    /// Opens the document and counts the arrays that the path selects. Their elements count against the work budget, since a path may select a long array many
+    /// times.
+    /// </summary>
     public static bool TryOpen(in JsonRequest request, ReadOnlySpan<byte> path, out JsonEditor editor, out int arrays)
     {
         arrays = 0;

@@ -163,7 +163,8 @@ internal static class GetCommands
 
     private static bool TryWritePath(in JsonRequest request, int path, JsonWriter writer, in JsonFormat layout, bool mayBeLegacy = true)
     {
-        if (!request.TryParsePath(request.PathAt(path)) || !request.TrySelect(withLocations: false) || !HasLegacyMatch(request, mayBeLegacy && request.Path.IsLegacy))
+        if (!request.TryParsePath(request.PathAt(path)) || !request.TrySelect(withLocations: false)
+            || !HasLegacyMatch(request, mayBeLegacy && request.Path.IsLegacy))
         {
             return false;
         }

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>The commands that report one property of each match. A JSONPath gets an array, with null for a match of another type. A legacy path gets the property of its first match; without a match, the reply depends on the command.</summary>
+/// <summary>
+/// The commands that report one property of each match. A JSONPath gets an array, with null for a match of another type. A legacy path gets the property of its
+/// first match; without a match, the reply depends on the command.
+/// </summary>
 internal static class InspectionCommands
 {
     /// <summary>The number of visited bytes that count as one step of the work budget.</summary>
@@ -95,7 +98,8 @@ internal static class InspectionCommands
 
         if ((context.Args.Count > 4 && !request.TryReadInteger(4, out start)) || (context.Args.Count > 5 && !request.TryReadInteger(5, out stop))
             || !request.TryRead(1, out Entry entry) || !request.TryParseValue(3, out JsonValue wanted) || !(entry.Exists || request.Fail(JsonErrors.NoSuchPath))
-            || !TrySelect(request, entry, JsonKind.Array, new Refusals(NoKey: JsonErrors.NoSuchPath, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.ExpectedArray))
+            || !TrySelect(request, entry, JsonKind.Array,
+                new Refusals(NoKey: JsonErrors.NoSuchPath, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.ExpectedArray))
             || !TrySpendOnVisits(request))
         {
             return;

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Json;
 
 /// <summary>JSON.MSET key path value [key path value…]: all or nothing.</summary>
-/// <remarks>As in RedisJSON, every path is evaluated against the documents as they were before the command. So a location that an earlier triplet removed is skipped, and a member that it added is not added again.</remarks>
+/// <remarks>
+/// As in RedisJSON, every path is evaluated against the documents as they were before the command. So a location that an earlier triplet removed is skipped,
+/// and a member that it added is not added again.
+/// </remarks>
 internal static class MultiSetCommand
 {
     private const int Width = 3;
@@ -37,7 +40,8 @@ internal static class MultiSetCommand
             {
                 SetPlan.SetRoot(context, key, entry, values[triplet]);
             }
-            else if (!Apply(request, context.Database.EditJson(entry), (SetAction)actions[triplet], values[triplet], triplet == 0 ? 0 : ends[triplet - 1], ends[triplet]))
+            else if (!Apply(
+                request, context.Database.EditJson(entry), (SetAction)actions[triplet], values[triplet], triplet == 0 ? 0 : ends[triplet - 1], ends[triplet]))
             {
                 continue;
             }

@@ -58,7 +58,8 @@ internal static class NumberCommands
     }
 
     /// <summary>Finds all results before any is stored, because one may be refused.</summary>
-    private static bool TryCompute(in JsonRequest request, JsonEditor editor, Operation operation, JsonValue operand, ReadOnlySpan<int> order, Span<JsonValue> results)
+    private static bool TryCompute(
+        in JsonRequest request, JsonEditor editor, Operation operation, JsonValue operand, ReadOnlySpan<int> order, Span<JsonValue> results)
     {
         JsonMatches matches = request.Matches;
         long growth = 0;

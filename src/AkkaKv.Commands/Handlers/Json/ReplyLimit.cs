@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Values.Json;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>Limits a reply's size in proportion to its documents. Otherwise a short request could fill the memory, by indentation or by paths that select a value many times. A partial reply is discarded.</summary>
+/// <summary>
+/// Limits a reply's size in proportion to its documents. Otherwise a short request could fill the memory, by indentation or by paths that select a value many
+/// times. A partial reply is discarded.
+/// </summary>
 internal ref struct ReplyLimit(JsonRequest request)
 {
     public const long BytesBase = 32 * 1024 * 1024;
@@ -38,7 +41,9 @@ internal ref struct ReplyLimit(JsonRequest request)
         return true;
     }
 
-    /// <summary>Whether to continue writing. False if the limit was exceeded, or if the reply is muted, because a muted reply would never reach the limit.</summary>
+    /// <summary>
+    /// Whether to continue writing. False if the limit was exceeded, or if the reply is muted, because a muted reply would never reach the limit.
+    /// </summary>
     public readonly bool MayContinue() => !_request.Reply.Muted && (BytesLeft >= 0 || Refuse());
 
     /// <summary>Discards the partial reply before a step that may write an error.</summary>

@@ -6,7 +6,10 @@ namespace AkkaKv.Commands.Handlers.Keys;
 /// <summary>Reads the number of a database: SELECT, MOVE, COPY … DB.</summary>
 internal static class DatabaseArgument
 {
-    /// <summary>Parses argument <paramref name="argument"/> as a database number. On failure, writes the error and returns false. As in Redis, a number beyond 32 bits gets a different error.</summary>
+    /// <summary>
+    /// Parses argument <paramref name="argument"/> as a database number. On failure, writes the error and returns false. As in Redis, a number beyond 32 bits
+    /// gets a different error.
+    /// </summary>
     public static bool TryReadDatabase(this CommandContext context, int argument, out Database database)
     {
         database = context.Database;

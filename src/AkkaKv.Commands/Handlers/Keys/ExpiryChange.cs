@@ -7,8 +7,11 @@ namespace AkkaKv.Commands.Handlers.Keys;
 /// <summary>Changes a key's expiry for the EXPIRE family and GETEX, with the keyspace event, WATCH invalidation and propagation.</summary>
 internal static class ExpiryChange
 {
-    /// <summary>Whether an expiry time deletes the key at once. Never on a replica, in a slot being imported or while loading: there the key waits for the master's DEL.</summary>
-    public static bool IsAlreadyPast(CommandContext context, long expireAtMs) => expireAtMs <= context.NowMs && !context.IgnoresExpiry && !context.Engine.Replication.IsReplica;
+    /// <summary>
+    /// Whether an expiry time deletes the key at once. Never on a replica, in a slot being imported or while loading: there the key waits for the master's DEL.
+    /// </summary>
+    public static bool IsAlreadyPast(CommandContext context, long expireAtMs) =>
+        expireAtMs <= context.NowMs && !context.IgnoresExpiry && !context.Engine.Replication.IsReplica;
 
     /// <summary>Removes an existing key because its new expiry lies in the past; propagated as DEL or UNLINK.</summary>
     public static void Delete(CommandContext context, ReadOnlySpan<byte> key)

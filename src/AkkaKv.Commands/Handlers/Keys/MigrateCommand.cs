@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>MIGRATE: moves keys to another server with RESTORE. The client waits for the target. Other clients are served meanwhile, except for writes to these keys (<see cref="MigratingKeys"/>).</summary>
+/// <summary>
+/// MIGRATE: moves keys to another server with RESTORE. The client waits for the target. Other clients are served meanwhile, except for writes to these keys
+/// (<see cref="MigratingKeys"/>).
+/// </summary>
 internal static class MigrateCommand
 {
     public static void Run(CommandContext context)

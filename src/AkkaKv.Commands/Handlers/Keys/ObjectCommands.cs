@@ -42,7 +42,8 @@ internal static class ObjectCommands
         if (context.Settings.MaxMemoryPolicy.CountsUses)
         {
             context.Reply.Error(
-                "ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust."u8);
+                "ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when switching between policies at runtime LRU and LFU "u8
+                    + "data will take some time to adjust."u8);
             return;
         }
 
@@ -60,7 +61,8 @@ internal static class ObjectCommands
         if (!context.Settings.MaxMemoryPolicy.CountsUses)
         {
             context.Reply.Error(
-                "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust."u8);
+                "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at runtime LRU "u8
+                    + "and LFU data will take some time to adjust."u8);
             return;
         }
 

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>Parses SCAN's cursor like C's strtoul: decimal digits with an optional sign (a minus wraps around). An empty text is 0, and a zero byte ends the text. Leading blanks, trailing text and more than 64 bits are refused.</summary>
+/// <summary>
+/// Parses SCAN's cursor like C's strtoul: decimal digits with an optional sign (a minus wraps around). An empty text is 0, and a zero byte ends the text.
+/// Leading blanks, trailing text and more than 64 bits are refused.
+/// </summary>
 public static class ScanCursor
 {
     /// <summary>Reads a cursor at either redis-version. Redis 8.8 skips leading white space, and refuses an empty text and plain negative numbers.</summary>

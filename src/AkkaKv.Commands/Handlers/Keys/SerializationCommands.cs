@@ -121,7 +121,10 @@ internal static class SerializationCommands
         context.NotifyOverwrite(context.Database, key, before);
     }
 
-    /// <summary>Propagates an absolute expiry, so that replication delay does not extend it, and a payload that every replica can read. Redis and Valkey refuse each other's versions, and have no common format for a hash with expiring fields.</summary>
+    /// <summary>
+    /// Propagates an absolute expiry, so that replication delay does not extend it, and a payload that every replica can read. Redis and Valkey refuse each
+    /// other's versions, and have no common format for a hash with expiring fields.
+    /// </summary>
     private static void Propagate(CommandContext context, Entry entry, RestoreOptions options)
     {
         bool isRelative = entry.ExpireAtMs != Database.NoExpiry && !options.IsAbsolute;

@@ -20,7 +20,9 @@ internal static class ListLookup
         return created;
     }
 
-    /// <summary>Reads argument <paramref name="index"/> as an integer of at least <paramref name="least"/>; anything else is answered with that error.</summary>
+    /// <summary>
+    /// Reads argument <paramref name="index"/> as an integer of at least <paramref name="least"/>; anything else is answered with that error.
+    /// </summary>
     public static bool TryReadAtLeast(this CommandContext context, int index, long least, ReadOnlySpan<byte> error, out long value)
     {
         if (DecimalNumber.TryParse(context.Args[index], out value) && value >= least)

@@ -23,7 +23,9 @@ internal static class MoveCommands
     /// <summary>RPOPLPUSH source destination.</summary>
     public static void PopLastPushFirst(CommandContext context) => TryMove(context, ListEnd.Last, ListEnd.First);
 
-    /// <summary>Moves an element from the list at the first key to that at the second and answers it; null if there is no such list. Returns whether something moved.</summary>
+    /// <summary>
+    /// Moves an element from the list at the first key to that at the second and answers it; null if there is no such list. Returns whether something moved.
+    /// </summary>
     public static bool TryMove(CommandContext context, ListEnd from, ListEnd to)
     {
         ReadOnlySpan<byte> source = context.Args[1];

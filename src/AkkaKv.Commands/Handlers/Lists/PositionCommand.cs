@@ -100,7 +100,8 @@ internal static class PositionCommand
                 if (rank == 0)
                 {
                     context.Reply.Error(
-                        "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list"u8);
+                        "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... "u8
+                            + "or use negative to start from the end of the list"u8);
                     return false;
                 }
             }

@@ -79,7 +79,8 @@ internal static class ScriptCommands
         else if (running.HasWritten)
         {
             context.Reply.Error(
-                "UNKILLABLE Sorry the script already executed write commands against the dataset. You can either wait the script termination or kill the server in a hard way using the SHUTDOWN NOSAVE command."u8);
+                "UNKILLABLE Sorry the script already executed write commands against the dataset. "u8
+                    + "You can either wait the script termination or kill the server in a hard way using the SHUTDOWN NOSAVE command."u8);
         }
         else if (running.IsEval != isEval)
         {

@@ -6,7 +6,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Handlers.Search;
 
-/// <summary>FT._RESTORE payload FLUSH|REPLACE, which a restore, a copy or the source of a slot move uses to send all index definitions at once. REPLACE keeps indexes with other names. It is idempotent, and the sender need not know the server's indexes.</summary>
+/// <summary>
+/// FT._RESTORE payload FLUSH|REPLACE, which a restore, a copy or the source of a slot move uses to send all index definitions at once. REPLACE keeps indexes
+/// with other names. It is idempotent, and the sender need not know the server's indexes.
+/// </summary>
 internal static class IndexRestore
 {
     public static void Run(CommandContext context)
@@ -39,7 +42,9 @@ internal static class IndexRestore
         context.Reply.Ok();
     }
 
-    /// <summary>Drops stale indexes when an import begins. A shard without slots has missed definition changes, and a source without indexes sends none.</summary>
+    /// <summary>
+    /// Drops stale indexes when an import begins. A shard without slots has missed definition changes, and a source without indexes sends none.
+    /// </summary>
     public static void DropStale(CommandContext context)
     {
         if (!HasSlots(context))
@@ -50,7 +55,8 @@ internal static class IndexRestore
 
     private static IndexSet Present(CommandContext context) => IndexSet.Of(context.Engine.Indexes.GetDefinitionRequests());
 
-    private static bool HasSlots(CommandContext context) => context.Engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
+    private static bool HasSlots(CommandContext context) =>
+        context.Engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
 
     /// <summary>Only the differences are propagated, as ordinary commands.</summary>
     private static void Replace(CommandContext context, IndexSet present, IndexSet wanted)

@@ -17,14 +17,18 @@ internal static class QueryCommands
 
     public static void Aggregate(CommandContext context) => Run(context, ReadAggregate);
 
-    /// <summary>LangGraph looks for Redis Stack's words, in lower case. The index name must not be the error's first word, which clients and routers read as the error code.</summary>
+    /// <summary>
+    /// LangGraph looks for Redis Stack's words, in lower case. The index name must not be the error's first word, which clients and routers read as the error
+    /// code.
+    /// </summary>
     public static CatalogEntry FindIndex(CommandContext context) => context.FindIndex(1, $"ERR {ErrorText.Shown(context.Args[1])}: no such index");
 
     private static IQueryRequest ReadSearch(CommandContext context, in Arguments request, IndexDefinition index) =>
         SearchRequest.Parse(request, index, context.Settings.Get(Setting.SearchDefaultDialect));
 
     private static IQueryRequest ReadAggregate(CommandContext context, in Arguments request, IndexDefinition index) =>
-        AggregateRequest.Parse(request, index, context.Settings.Get(Setting.SearchDefaultDialect), context.Engine.Indexes.Cursors, CursorCommands.OwnerOf(context));
+        AggregateRequest.Parse(
+            request, index, context.Settings.Get(Setting.SearchDefaultDialect), context.Engine.Indexes.Cursors, CursorCommands.OwnerOf(context));
 
     private static void Run(CommandContext context, RequestReader read)
     {

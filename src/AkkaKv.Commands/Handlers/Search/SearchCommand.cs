@@ -43,7 +43,10 @@ internal static class SearchCommand
         context.Reply.Ok();
     }
 
-    /// <summary>After an error a replica counts as diverged from its master until the next snapshot. A Redis master's snapshot would bring the same definition again, so in that case the error is only logged.</summary>
+    /// <summary>
+    /// After an error a replica counts as diverged from its master until the next snapshot. A Redis master's snapshot would bring the same definition again, so
+    /// in that case the error is only logged.
+    /// </summary>
     private static void Refuse(CommandContext context, string error)
     {
         if (context.IsFromMaster)

@@ -83,7 +83,8 @@ internal static class ConfigCommands
 
     public static void Rewrite(CommandContext context)
     {
-        // A restore or copy sets import-mode for the shard, and turns it off without a rewrite. In a file it would stop expiry and eviction after the next start.
+        // A restore or copy sets import-mode for the shard, and turns it off without a rewrite. In a file it would stop expiry and eviction after the next
+        // start.
         bool imports = context.Settings.ImportMode;
         context.Settings.ImportMode &= !context.Engine.ShardSettings.Sets(Setting.ImportMode);
         string? error = context.Engine.Server.RewriteConfiguration();
@@ -112,7 +113,8 @@ internal static class ConfigCommands
                 string value = (parameter == NewerParametersWithoutEffect.ClusterDatabases ? Setting.Databases : parameter).Show(context.Settings);
 
                 // For a name that is not a pattern, Redis echoes the client's spelling.
-                shown.Add((isPattern ? name : Encoding.Latin1.GetString(context.Args[i]), parameter.Is(SettingTraits.Secret) && value.Length > 0 ? ConfigParameter.Mask : value));
+                shown.Add((isPattern ? name : Encoding.Latin1.GetString(context.Args[i]),
+                    parameter.Is(SettingTraits.Secret) && value.Length > 0 ? ConfigParameter.Mask : value));
                 return;
             }
         }

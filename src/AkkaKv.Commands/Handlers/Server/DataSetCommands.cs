@@ -6,7 +6,8 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// <summary>DBSIZE, FLUSHDB, FLUSHALL, SWAPDB, TIME.</summary>
 internal static class DataSetCommands
 {
-    public static void DatabaseSize(CommandContext context) => context.Reply.Integer(context.Database.Count - context.Engine.ForeignKeys.CountIn(context.Database));
+    public static void DatabaseSize(CommandContext context) =>
+        context.Reply.Integer(context.Database.Count - context.Engine.ForeignKeys.CountIn(context.Database));
 
     public static void Time(CommandContext context)
     {

@@ -18,7 +18,8 @@ internal static class LatencyDoctor
         IReadOnlyCollection<LatencyEvent> events = context.Engine.LatencyMonitor.Events;
         if (events.Count == 0)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"Nothing took {context.Settings.LatencyMonitorThresholdMs} ms or longer since monitoring began.\n");
+            return string.Create(
+                CultureInfo.InvariantCulture, $"Nothing took {context.Settings.LatencyMonitorThresholdMs} ms or longer since monitoring began.\n");
         }
 
         var text = new StringBuilder();
@@ -28,7 +29,8 @@ internal static class LatencyDoctor
             long span = Math.Max(1, (happened.Samples[^1].TimeSeconds - happened.Samples[0].TimeSeconds) / happened.Samples.Count);
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"{happened.Name}: {happened.Samples.Count} samples, {average:0.#} ms on average, about one every {span} s, the longest {happened.LongestMs} ms.\n");
+                $"{happened.Name}: {happened.Samples.Count} samples, {average:0.#} ms on average, about one every {span} s, "
+                    + $"the longest {happened.LongestMs} ms.\n");
             text.Append("  ").Append(AdviceOn(happened.Name)).Append('\n');
         }
 
@@ -37,7 +39,8 @@ internal static class LatencyDoctor
 
     private static string AdviceOn(string name) => name switch
     {
-        LatencyMonitor.Command => "Use SLOWLOG GET to find these commands. Replace those that read whole collections (KEYS, SMEMBERS, LRANGE, SORT) with scans or smaller ranges.",
+        LatencyMonitor.Command =>
+            "Use SLOWLOG GET to find these commands. Replace those that read whole collections (KEYS, SMEMBERS, LRANGE, SORT) with scans or smaller ranges.",
         LatencyMonitor.FastCommand => "Constant-time commands are slow only if the machine is overloaded. Check its processor load, memory and swapping.",
         LatencyMonitor.ExpireCycle => "Many keys expire at the same moment. Add random jitter to their expiry times to spread the work.",
         _ => "Check the related INFO fields for details.",

@@ -6,7 +6,11 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>Memory usage in bytes, as INFO and MEMORY STATS report it. <see cref="Used"/> is Redis's used_memory: the exactly known memory of data, clients and replication. Tools subtract <see cref="NotCounted"/> and compare the rest with maxmemory. The runtime and the rest of its managed heap are excluded, like code and stacks in Redis. used_memory_rss covers the whole process, and rss_overhead_bytes the part that is not data.</summary>
+/// <summary>
+/// Memory usage in bytes, as INFO and MEMORY STATS report it. <see cref="Used"/> is Redis's used_memory: the exactly known memory of data, clients and
+/// replication. Tools subtract <see cref="NotCounted"/> and compare the rest with maxmemory. The runtime and the rest of its managed heap are excluded, like
+/// code and stacks in Redis. used_memory_rss covers the whole process, and rss_overhead_bytes the part that is not data.
+/// </summary>
 internal sealed record MemoryBreakdown
 {
     /// <summary>The layout of the data's memory.</summary>
@@ -58,7 +62,8 @@ internal sealed record MemoryBreakdown
     public long NotCounted => Snapshots + PendingFree + ReplicaClients + AofBuffer;
 
     /// <summary>Memory used for anything other than keys and values.</summary>
-    public long Overhead => Startup + Snapshots + PendingFree + NormalClients + ReplicaClients + Backlog + TrackingAndScripts + AofBuffer + Tables + ExpiryIndexes;
+    public long Overhead =>
+        Startup + Snapshots + PendingFree + NormalClients + ReplicaClients + Backlog + TrackingAndScripts + AofBuffer + Tables + ExpiryIndexes;
 
     /// <summary>Keys and values.</summary>
     public long DataSet => Math.Max(Used - Overhead, 0);

@@ -61,7 +61,8 @@ internal static class MemoryCommands
         {
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"{size.BlockSize,10} {size.UsedBlocks,10} {size.FreeBlocks,10} {size.Pages,10} {100.0 * size.UsedBlocks / (size.UsedBlocks + size.FreeBlocks),6:0.0}%\n");
+                $"{size.BlockSize,10} {size.UsedBlocks,10} {size.FreeBlocks,10} {size.Pages,10} "
+                    + $"{100.0 * size.UsedBlocks / (size.UsedBlocks + size.FreeBlocks),6:0.0}%\n");
         }
 
         context.Reply.Verbatim(Encoding.ASCII.GetBytes(text.ToString()), "txt"u8);

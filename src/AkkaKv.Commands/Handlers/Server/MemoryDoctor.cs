@@ -28,7 +28,8 @@ internal static class MemoryDoctor
 
         string state = string.Create(
             CultureInfo.InvariantCulture,
-            $"{memory.Keys} keys; {HumanSize.Format(memory.Used)} used, including {HumanSize.Format(memory.DataSet)} for keys and values; {HumanSize.Format(memory.Resident)} resident.\n");
+            $"{memory.Keys} keys; {HumanSize.Format(memory.Used)} used, including {HumanSize.Format(memory.DataSet)} for keys and values; "
+                + $"{HumanSize.Format(memory.Resident)} resident.\n");
         return findings.Count == 0
             ? state + "No problem found.\n"
             : state + string.Concat(findings.Select(finding => "* " + finding + "\n"));
@@ -43,7 +44,8 @@ internal static class MemoryDoctor
         {
             if (engine.Server.Facts.SystemMemory > 0 && memory.Resident > engine.Server.Facts.SystemMemory * 3 / 4)
             {
-                findings.Add("The process has more than three quarters of the machine's memory and no limit: set maxmemory, or the operating system may kill it.");
+                findings.Add(
+                    "The process has more than three quarters of the machine's memory and no limit: set maxmemory, or the operating system may kill it.");
             }
         }
         else if (engine.MemoryLimit.IsOutOfMemory)
@@ -51,12 +53,14 @@ internal static class MemoryDoctor
             findings.Add(
                 evicts
                     ? "Writes are refused: memory is above maxmemory and no key may be evicted. Raise maxmemory, or choose an allkeys policy."
-                    : "Writes are refused: memory is above maxmemory and the policy is noeviction. Raise maxmemory, remove keys, or choose a policy that evicts.");
+                    : "Writes are refused: memory is above maxmemory and the policy is noeviction. "
+                        + "Raise maxmemory, remove keys, or choose a policy that evicts.");
         }
         else if (!evicts && counted > limit * 0.9)
         {
             findings.Add(
-                string.Create(CultureInfo.InvariantCulture, $"Memory is at {100.0 * counted / limit:0} % of maxmemory; beyond it writes are refused, because the policy is noeviction."));
+                string.Create(CultureInfo.InvariantCulture,
+                    $"Memory is at {100.0 * counted / limit:0} % of maxmemory; beyond it writes are refused, because the policy is noeviction."));
         }
     }
 
@@ -66,7 +70,8 @@ internal static class MemoryDoctor
         if (peak > memory.Used * 3 / 2)
         {
             findings.Add(
-                $"Memory was at {HumanSize.Format(peak)} once, more than one and a half times what it is now. That explains a resident size that is high for a few seconds; MEMORY PURGE gives free pages back at once.");
+                $"Memory was at {HumanSize.Format(peak)} once, more than one and a half times what it is now. "
+                    + $"That explains a resident size that is high for a few seconds; MEMORY PURGE gives free pages back at once.");
         }
 
         if (memory.Fragmentation > 1.4 && memory.Store.Active - memory.Store.Used > 10 * Mega)
@@ -79,7 +84,8 @@ internal static class MemoryDoctor
         if (memory.Store.Resident - memory.Store.Active > Math.Max(10 * Mega, memory.Store.Active / 10))
         {
             findings.Add(
-                $"{HumanSize.Format(memory.Store.Resident - memory.Store.Active)} are free and kept for reuse; they go back to the system gradually, or at once with MEMORY PURGE.");
+                $"{HumanSize.Format(memory.Store.Resident - memory.Store.Active)} are free and kept for reuse; they go back to the system gradually, "
+                    + $"or at once with MEMORY PURGE.");
         }
 
         if (memory.ReplicaClients > 10 * Mega && memory.ReplicaClients > memory.Used / 10)
@@ -90,13 +96,15 @@ internal static class MemoryDoctor
         if (memory.NormalClients > 10 * Mega && memory.NormalClients > memory.Used / 10)
         {
             findings.Add(
-                $"Client connections use {HumanSize.Format(memory.NormalClients)}. Check tot-mem in CLIENT LIST, and use client-output-buffer-limit to limit clients that do not read their replies.");
+                $"Client connections use {HumanSize.Format(memory.NormalClients)}. Check tot-mem in CLIENT LIST, and use client-output-buffer-limit to limit "
+                    + $"clients that do not read their replies.");
         }
 
         if (memory.Snapshots > memory.Used / 4)
         {
             findings.Add(
-                $"Running snapshots keep {HumanSize.Format(memory.Snapshots)} of old values, because much is written while they run. A replica that loads slowly is the usual reason.");
+                $"Running snapshots keep {HumanSize.Format(memory.Snapshots)} of old values, because much is written while they run. "
+                    + $"A replica that loads slowly is the usual reason.");
         }
     }
 }

@@ -98,17 +98,22 @@ internal static class ReplicationCommands
         }
 
         return cluster.View is { Map: { } map } view
-            && view.Shards.FirstOrDefault(shard => shard.Name != cluster.ShardName && shard.Master.Port == port && shard.Master.Host == host && map.RangesOf(shard.Name).Count > 0) is { } other
+            && view.Shards.FirstOrDefault(shard => shard.Name != cluster.ShardName && shard.Master.Port == port && shard.Master.Host == host
+            && map.RangesOf(shard.Name).Count > 0) is { } other
             ? $"ERR {host}:{port} is the master of {other.Name}, and this node belongs to {cluster.ShardName}"
             : CheckOutsideMaster(context, cluster, host, port);
     }
 
-    /// <summary>The sentinels would replace a master that follows an outside server, and the copied data would be lost. The sentinels themselves may name a node that this node does not know yet.</summary>
+    /// <summary>
+    /// The sentinels would replace a master that follows an outside server, and the copied data would be lost. The sentinels themselves may name a node that
+    /// this node does not know yet.
+    /// </summary>
     private static string? CheckOutsideMaster(CommandContext context, ClusterState cluster, string host, int port) =>
         context.Engine.Replication.IsReplica || context.Session.IsSentinel || cluster.View.Find(cluster.ShardName)?.Master.Id != cluster.Self.Id
         || !cluster.View.HasOrAwaitsSlots(cluster.ShardName) || cluster.View.Shards.Any(shard => shard.Has(host, port))
             ? null
-            : $"ERR This node is the master of {cluster.ShardName} and cannot follow a server outside of its cluster. To bring in that server's data, use 'akkakv copy'";
+            : $"ERR This node is the master of {cluster.ShardName} and cannot follow a server outside of its cluster. "
+                + $"To bring in that server's data, use 'akkakv copy'";
 
     public static void Synchronize(CommandContext context) => context.Engine.Replication.BeginSync(context.Session, context.Args);
 
@@ -174,7 +179,8 @@ internal static class ReplicationCommands
 
         if (replication.IsReplica)
         {
-            context.Reply.Error("ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just local and are not propagated."u8);
+            context.Reply.Error(
+                "ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just local and are not propagated."u8);
             return;
         }
 

@@ -5,7 +5,9 @@ using AkkaKv.Keyspace.Values.Sets;
 
 namespace AkkaKv.Commands.Handlers.Sets;
 
-/// <summary>SRANDMEMBER key [count]. A positive count returns up to that many distinct members. A negative count returns exactly that many, with repetition.</summary>
+/// <summary>
+/// SRANDMEMBER key [count]. A positive count returns up to that many distinct members. A negative count returns exactly that many, with repetition.
+/// </summary>
 internal static class RandomMemberCommand
 {
     // When at least 1/n of the set is wanted, one pass over it is faster than drawing members one by one.
@@ -85,7 +87,9 @@ internal static class RandomMemberCommand
         }
     }
 
-    /// <summary>Walks the set and takes each member with the probability that makes all selections of this size equally likely (selection sampling, Knuth 3.4.2 S).</summary>
+    /// <summary>
+    /// Walks the set and takes each member with the probability that makes all selections of this size equally likely (selection sampling, Knuth 3.4.2 S).
+    /// </summary>
     private static void ReplyPartOfAll(CommandContext context, SetView set, long count)
     {
         long left = set.Count;

@@ -7,7 +7,8 @@ namespace AkkaKv.Commands.Handlers.Sets;
 internal static class SetLookup
 {
     /// <summary>
-    /// The set at a key for reading. False when there is none: the key is missing and <paramref name="isMissing"/> is true, or it holds something else, and the error is written.
+    /// The set at a key for reading. False when there is none: the key is missing and <paramref name="isMissing"/> is true, or it holds something else, and the
+    /// error is written.
     /// </summary>
     public static bool TryReadSet(this CommandContext context, ReadOnlySpan<byte> key, out SetView set, out bool isMissing)
     {

@@ -27,7 +27,9 @@ internal static class SketchChecks
         return condition;
     }
 
-    /// <summary>Limits the total size of a merge's sources. Other clients wait during a merge, and a short request can name a large source many times.</summary>
+    /// <summary>
+    /// Limits the total size of a merge's sources. Other clients wait during a merge, and a short request can name a large source many times.
+    /// </summary>
     public static bool RequireMergeable(this CommandContext context, long bytes, int megabytesMax)
     {
         if (bytes <= megabytesMax * 1024L * 1024 || context.IsReplicated)

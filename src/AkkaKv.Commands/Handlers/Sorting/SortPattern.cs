@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Hashes;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
 
-/// <summary>The patterns of SORT's BY and GET: a key name in which the element replaces an asterisk, optionally followed by "->" and a hash field. "#" is the element itself.</summary>
+/// <summary>
+/// The patterns of SORT's BY and GET: a key name in which the element replaces an asterisk, optionally followed by "->" and a hash field. "#" is the element
+/// itself.
+/// </summary>
 internal static class SortPattern
 {
     private const int ScratchSize = 256;
@@ -14,7 +17,10 @@ internal static class SortPattern
     /// <summary>Whether the pattern contains an asterisk.</summary>
     public static bool HasAsterisk(ReadOnlySpan<byte> pattern) => IndexOfAsterisk(pattern) >= 0;
 
-    /// <summary>Looks up the pattern's value for an element. False if the key or field is missing, the key has another type, or the pattern has no asterisk. The value is valid until the next lookup.</summary>
+    /// <summary>
+    /// Looks up the pattern's value for an element. False if the key or field is missing, the key has another type, or the pattern has no asterisk. The value
+    /// is valid until the next lookup.
+    /// </summary>
     public static bool TryFind(CommandContext context, ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> element, out Element value)
     {
         if (pattern is [(byte)'#'])

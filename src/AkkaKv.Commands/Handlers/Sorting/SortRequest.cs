@@ -6,7 +6,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Sorting;
 
 /// <summary>
-/// The arguments of SORT: key [BY pattern] [LIMIT offset count] [GET pattern]… [ASC|DESC] [ALPHA] [STORE destination]. Patterns are kept as the numbers of their arguments.
+/// The arguments of SORT: key [BY pattern] [LIMIT offset count] [GET pattern]… [ASC|DESC] [ALPHA] [STORE destination]. Patterns are kept as the numbers of
+/// their arguments.
 /// </summary>
 internal sealed class SortRequest
 {

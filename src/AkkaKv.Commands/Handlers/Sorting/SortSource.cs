@@ -6,7 +6,9 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
 
-/// <summary>Copies the elements to sort out of a list, set or sorted set. They cannot be read in place, because weight lookups may remove expired keys.</summary>
+/// <summary>
+/// Copies the elements to sort out of a list, set or sorted set. They cannot be read in place, because weight lookups may remove expired keys.
+/// </summary>
 internal ref struct SortSource
 {
     private readonly SortBuffer _buffer;
@@ -22,7 +24,10 @@ internal ref struct SortSource
     /// <summary>Whether values of a type can be sorted.</summary>
     public static bool IsSortable(DataType type) => type is DataType.List or DataType.Set or DataType.ZSet;
 
-    /// <summary>Returns the elements. If a list or sorted set needs no sorting, the request's direction and LIMIT are already applied. <paramref name="window"/> always refers to the returned array.</summary>
+    /// <summary>
+    /// Returns the elements. If a list or sorted set needs no sorting, the request's direction and LIMIT are already applied. <paramref name="window"/> always
+    /// refers to the returned array.
+    /// </summary>
     public static SortItem[] Read(CommandContext context, Entry entry, SortRequest request, SortBuffer buffer, out (int First, int Count) window)
     {
         if (!entry.Exists)

@@ -5,8 +5,8 @@ using System.Numerics;
 namespace AkkaKv.Commands.Handlers.Streams;
 
 /// <summary>
-/// The idempotent id that IDMPAUTO derives from an entry's fields and values, whatever their order. It is the one that Redis derives, so a retry is also recognized
-/// after the stream has moved between the two servers.
+/// The idempotent id that IDMPAUTO derives from an entry's fields and values, whatever their order. It is the one that Redis derives, so a retry is also
+/// recognized after the stream has moved between the two servers.
 /// </summary>
 internal static class AutoIdempotentId
 {

@@ -5,7 +5,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>XCLAIM and XAUTOCLAIM, with which a consumer takes over other consumers' pending entries. Deleted entries are removed from the pending list.</summary>
+/// <summary>
+/// XCLAIM and XAUTOCLAIM, with which a consumer takes over other consumers' pending entries. Deleted entries are removed from the pending list.
+/// </summary>
 internal static class ClaimCommands
 {
     private const long DefaultCount = 100;
@@ -34,8 +36,10 @@ internal static class ClaimCommands
         bool correctsCount = positionChanged && context.Settings.RepliesAsRedis8;
         if (positionChanged)
         {
-            // Redis 7.0 and our earlier releases propagate XREADGROUP by an XCLAIM of each new entry that leaves the count out. The receiver counts, or the group's lag would be wrong there.
-            bool isDelivery = context.IsReplicated && StreamIdText.TryParse(context.Args[5], isStrict: true, 0, out StreamId claimed, out _) && claimed == options.LastId;
+            // Redis 7.0 and our earlier releases propagate XREADGROUP by an XCLAIM of each new entry that leaves the count out. The receiver counts, or the
+            // group's lag would be wrong there.
+            bool isDelivery = context.IsReplicated && StreamIdText.TryParse(context.Args[5], isStrict: true, 0, out StreamId claimed, out _)
+                && claimed == options.LastId;
             stream.Groups.SetPosition(group, options.LastId, isDelivery ? context.EntriesReadWith(stream.View, group, options.LastId) : group.EntriesRead);
         }
 
@@ -92,7 +96,9 @@ internal static class ClaimCommands
         context.Reply.EndArray(array, written);
     }
 
-    /// <summary>XAUTOCLAIM key group consumer min-idle-time start [COUNT n] [JUSTID]: the next cursor, the claimed entries, and the ids of deleted entries.</summary>
+    /// <summary>
+    /// XAUTOCLAIM key group consumer min-idle-time start [COUNT n] [JUSTID]: the next cursor, the claimed entries, and the ids of deleted entries.
+    /// </summary>
     public static void ClaimNext(CommandContext context)
     {
         if (!TryReadNumber(context, 4, "ERR Invalid min-idle-time argument for XAUTOCLAIM"u8, out long minIdle)

@@ -5,7 +5,9 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>The sessions that wait in XREADGROUP CLAIM. No command announces that a pending entry has been idle long enough, so their groups are checked regularly.</summary>
+/// <summary>
+/// The sessions that wait in XREADGROUP CLAIM. No command announces that a pending entry has been idle long enough, so their groups are checked regularly.
+/// </summary>
 internal sealed class ClaimWaits(CommandEngine engine)
 {
     private readonly List<(ClientSession Session, ReadRequest Request, KeyWait Wait)> _waits = [];

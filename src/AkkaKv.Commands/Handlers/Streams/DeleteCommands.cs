@@ -111,7 +111,8 @@ internal static class DeleteCommands
             }
 
             if (!IdList.TryRead(
-                context, ref i, long.MaxValue, "ERR Number of IDs must be a positive integer"u8, "ERR The `numids` parameter must match the number of arguments"u8, out ids))
+                context, ref i, long.MaxValue, "ERR Number of IDs must be a positive integer"u8,
+                "ERR The `numids` parameter must match the number of arguments"u8, out ids))
             {
                 return false;
             }

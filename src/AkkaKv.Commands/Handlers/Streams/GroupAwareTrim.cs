@@ -73,7 +73,10 @@ internal ref struct GroupAwareTrim : ITrimFilter
         return TrimDecision.Remove;
     }
 
-    /// <summary>XDEL raises the largest deleted id on replicas and a trim does not, so XSETID resets it. XSETID cannot set 0-0, so the master and its replicas use 0-1 instead, which gives the same lags.</summary>
+    /// <summary>
+    /// XDEL raises the largest deleted id on replicas and a trim does not, so XSETID resets it. XSETID cannot set 0-0, so the master and its replicas use 0-1
+    /// instead, which gives the same lags.
+    /// </summary>
     private static void KeepMaxDeletedId(CommandContext context, in StreamEditor stream)
     {
         StreamView view = stream.View;

@@ -61,7 +61,8 @@ internal static class GroupCommands
     /// <summary>XGROUP SETID key group id | $ [ENTRIESREAD n].</summary>
     public static void SetId(CommandContext context)
     {
-        if (!TryReadOptions(context, mayMakeStream: false, out long entriesRead, out _) || !TryFindGroup(context, isNeeded: true, out StreamEditor stream, out StreamGroup group))
+        if (!TryReadOptions(context, mayMakeStream: false, out long entriesRead, out _)
+            || !TryFindGroup(context, isNeeded: true, out StreamEditor stream, out StreamGroup group))
         {
             return;
         }
@@ -213,7 +214,8 @@ internal static class GroupCommands
     }
 
     private static void ReplyMissingKey(CommandContext context) => context.Reply.Error(
-        "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically."u8);
+        "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream "u8
+            + "automatically."u8);
 
     private static bool TryFindGroup(CommandContext context, bool isNeeded, out StreamEditor stream, out StreamGroup group)
     {

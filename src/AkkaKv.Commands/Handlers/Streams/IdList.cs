@@ -8,7 +8,9 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <param name="Count">Number of ids.</param>
 internal readonly record struct IdList(int First, int Count)
 {
-    /// <summary>Parses the count after IDS at <paramref name="index"/>, and advances the index to the last id. On failure one of the errors is written.</summary>
+    /// <summary>
+    /// Parses the count after IDS at <paramref name="index"/>, and advances the index to the last id. On failure one of the errors is written.
+    /// </summary>
     public static bool TryRead(CommandContext context, ref int index, long countMax, ReadOnlySpan<byte> badCount, ReadOnlySpan<byte> tooFewIds, out IdList ids)
     {
         ids = default;

@@ -75,12 +75,17 @@ internal static class IdempotencyCommands
     /// <summary>A stream's state, with the server's limits if it has none of its own.</summary>
     public static IdempotencyState IdempotencyOf(this CommandContext context, StreamView stream) => stream.Idempotency.HasLimits
         ? stream.Idempotency
-        : stream.Idempotency with { DurationSeconds = context.Settings.Get(Setting.StreamIdmpDurationSeconds), MaxSize = context.Settings.Get(Setting.StreamIdmpMaxSize) };
+        : stream.Idempotency with
+        {
+            DurationSeconds = context.Settings.Get(Setting.StreamIdmpDurationSeconds),
+            MaxSize = context.Settings.Get(Setting.StreamIdmpMaxSize),
+        };
 
     /// <summary>Answers a retry with the id of the entry that the first request added. False if the request is not a retry.</summary>
     public static bool TryReplyDuplicate(this CommandContext context, in StreamEditor stream, in TrimOptions options, scoped ReadOnlySpan<byte> name)
     {
-        // Redis propagates a retry unchanged, with "*", and a new entry with its id. The master's decision applies even if the idempotent id expires earlier or later here.
+        // Redis propagates a retry unchanged, with "*", and a new entry with its id. The master's decision applies even if the idempotent id expires earlier or
+        // later here.
         IdempotentId known = stream.View.FindIdempotentId(context.Args[options.ProducerArgument], name);
         if (!(context.IsReplicated ? options.IsAutomatic : known.Exists))
         {
@@ -100,7 +105,8 @@ internal static class IdempotencyCommands
     }
 
     /// <summary>Records an id and propagates that.</summary>
-    public static void RecordIdempotentId(this CommandContext context, in StreamEditor stream, ReadOnlySpan<byte> producer, scoped ReadOnlySpan<byte> name, StreamId entryId)
+    public static void RecordIdempotentId(
+        this CommandContext context, in StreamEditor stream, ReadOnlySpan<byte> producer, scoped ReadOnlySpan<byte> name, StreamId entryId)
     {
         IdempotencyState state = context.IdempotencyOf(stream.View);
         if (state.ProducerCount == 0)
@@ -194,7 +200,8 @@ internal static class IdempotencyCommands
 
             if (value < 1 || value > (isDuration ? IdempotencyState.DurationLimit : IdempotencyState.SizeLimit))
             {
-                context.Reply.Error(isDuration ? "ERR IDMP-DURATION must be between 1 and 86400 seconds"u8 : "ERR IDMP-MAXSIZE must be between 1 and 10000 entries"u8);
+                context.Reply.Error(
+                    isDuration ? "ERR IDMP-DURATION must be between 1 and 86400 seconds"u8 : "ERR IDMP-MAXSIZE must be between 1 and 10000 entries"u8);
                 return false;
             }
 

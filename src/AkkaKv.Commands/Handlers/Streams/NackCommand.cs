@@ -2,7 +2,9 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>XNACK key group SILENT | FAIL | FATAL IDS count id… [RETRYCOUNT n] [FORCE]: releases pending entries, so that any consumer can claim them at once.</summary>
+/// <summary>
+/// XNACK key group SILENT | FAIL | FATAL IDS count id… [RETRYCOUNT n] [FORCE]: releases pending entries, so that any consumer can claim them at once.
+/// </summary>
 internal static class NackCommand
 {
     public static void Execute(CommandContext context)
@@ -59,7 +61,8 @@ internal static class NackCommand
             bool hasMore = i + 1 < context.Args.Count;
             if (hasMore && context.IsWord(i, "IDS"u8))
             {
-                if (!IdList.TryRead(context, ref i, int.MaxValue, "ERR numids must be a positive integer"u8, "ERR number of IDs doesn't match numids"u8, out ids))
+                if (!IdList.TryRead(
+                    context, ref i, int.MaxValue, "ERR numids must be a positive integer"u8, "ERR number of IDs doesn't match numids"u8, out ids))
                 {
                     return false;
                 }

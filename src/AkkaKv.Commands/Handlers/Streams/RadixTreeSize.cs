@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>Calculates the node count of the radix tree that Redis would use for a stream. XINFO reports it, but there is no such tree here. Keys are 16-byte ids, and a run of bytes without a branch is one node (rax.c).</summary>
+/// <summary>
+/// Calculates the node count of the radix tree that Redis would use for a stream. XINFO reports it, but there is no such tree here. Keys are 16-byte ids, and a
+/// run of bytes without a branch is one node (rax.c).
+/// </summary>
 internal static class RadixTreeSize
 {
     private const int KeySize = 16;

@@ -64,7 +64,10 @@ internal struct ReadRequest
         return true;
     }
 
-    /// <summary>Parses the id after which reading starts in each stream; <see cref="StreamId.Max"/> means the group's undelivered entries. On failure the error is written.</summary>
+    /// <summary>
+    /// Parses the id after which reading starts in each stream; <see cref="StreamId.Max"/> means the group's undelivered entries. On failure the error is
+    /// written.
+    /// </summary>
     /// <param name="context">The command.</param>
     /// <param name="ids">Gets the ids.</param>
     /// <param name="hasWaited">The ids were read before, and <c>$</c> still means what it meant then.</param>
@@ -105,7 +108,8 @@ internal struct ReadRequest
         if (IsForGroup && (!entry.Exists || !context.Database.ReadStream(entry).FindGroup(context.Args[GroupArgument]).Exists))
         {
             context.Reply.Error(
-                $"NOGROUP No such key '{StreamReplies.Shown(key)}' or consumer group '{StreamReplies.Shown(context.Args[GroupArgument])}' in XREADGROUP with GROUP option");
+                $"NOGROUP No such key '{StreamReplies.Shown(key)}' or consumer group '{StreamReplies.Shown(context.Args[GroupArgument])}' in XREADGROUP with "
+                    + $"GROUP option");
             return false;
         }
 
@@ -114,7 +118,8 @@ internal struct ReadRequest
             id = entry.Exists ? context.Database.ReadStream(entry).LastId : StreamId.Min;
             if (IsForGroup)
             {
-                context.Reply.Error("ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set."u8);
+                context.Reply.Error("ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a "u8
+                    + "proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set."u8);
             }
 
             return !IsForGroup;
@@ -124,7 +129,8 @@ internal struct ReadRequest
         {
             id = entry.Exists && context.Database.ReadStream(entry).LastPresentId.TryPrevious(out StreamId previous) ? previous : StreamId.Min;
             return !IsForGroup
-                || Refuse(context, "ERR The + ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The + ID would just return an empty result set."u8);
+                || Refuse(context, "ERR The + ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a "u8
+                    + "proper ID, or use the > ID to get new messages. The + ID would just return an empty result set."u8);
         }
 
         if (IsText(context.Args[argument], ">"u8))
@@ -181,7 +187,8 @@ internal struct ReadRequest
                 return true;
             }
 
-            ReadOnlySpan<byte> error = !context.Settings.RepliesAsRedis8 ? "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."u8
+            ReadOnlySpan<byte> error = !context.Settings.RepliesAsRedis8
+                ? "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."u8
                 : IsForGroup ? "ERR Unbalanced 'xreadgroup' list of streams: for each stream key an ID or '>' must be specified."u8
                 : "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified."u8;
             return Refuse(context, error);

@@ -6,12 +6,16 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>Looks up streams, groups and consumers for commands.</summary>
 internal static class StreamLookup
 {
-    /// <summary>Finds the group named by argument 2 in the stream at argument 1. If it is missing or the key has another type, writes the error and returns false.</summary>
+    /// <summary>
+    /// Finds the group named by argument 2 in the stream at argument 1. If it is missing or the key has another type, writes the error and returns false.
+    /// </summary>
     public static bool TryFindGroup(this CommandContext context, out StreamEditor stream, out StreamGroup group, bool countsAsRead = true)
     {
         stream = default;
         group = default;
-        if (!(countsAsRead ? context.TryRead(context.Args[1], DataType.Stream, out Entry entry) : context.TryWrite(context.Args[1], DataType.Stream, out entry)))
+        if (!(countsAsRead
+            ? context.TryRead(context.Args[1], DataType.Stream, out Entry entry)
+            : context.TryWrite(context.Args[1], DataType.Stream, out entry)))
         {
             return false;
         }
@@ -51,7 +55,8 @@ internal static class StreamLookup
     }
 
     /// <summary>Like <see cref="OpenConsumer"/>, but propagates a new consumer, because no delivery may follow to create it on replicas.</summary>
-    public static StreamConsumer OpenAndPropagateConsumer(this CommandContext context, in StreamEditor stream, StreamGroup group, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name)
+    public static StreamConsumer OpenAndPropagateConsumer(
+        this CommandContext context, in StreamEditor stream, StreamGroup group, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name)
     {
         StreamConsumer consumer = context.OpenConsumer(stream, group, key, name, out bool isNew);
         if (isNew)

@@ -20,7 +20,8 @@ internal static class StreamPropagation
 
     /// <summary>As the other overload, with the id as a client wrote it.</summary>
     public static void PropagatePending(
-        this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> consumer, ReadOnlySpan<byte> id, long deliveredAtMs, long deliveries)
+        this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> consumer, ReadOnlySpan<byte> id, long deliveredAtMs,
+        long deliveries)
     {
         context.PropagateInstead(14);
         context.PropagateArgument("XCLAIM"u8);
@@ -62,8 +63,8 @@ internal static class StreamPropagation
     }
 
     /// <summary>
-    /// XSETID has set the last id below <paramref name="deletedBefore"/>, the highest deleted one, which Redis 8 and Valkey refuse. If the command lowers that id too, they take it in two steps.
-    /// Otherwise only RESTORE gives them this state.
+    /// XSETID has set the last id below <paramref name="deletedBefore"/>, the highest deleted one, which Redis 8 and Valkey refuse. If the command lowers that
+    /// id too, they take it in two steps. Otherwise only RESTORE gives them this state.
     /// </summary>
     public static void PropagateIdBelowDeleted(this CommandContext context, in StreamEditor stream, StreamId deletedBefore)
     {

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>A blocked XREAD or XREADGROUP. XREAD waits for entries after the ids resolved when it arrived, XREADGROUP for entries after the group's position when the key becomes ready.</summary>
+/// <summary>
+/// A blocked XREAD or XREADGROUP. XREAD waits for entries after the ids resolved when it arrived, XREADGROUP for entries after the group's position when the
+/// key becomes ready.
+/// </summary>
 internal sealed class StreamWait(ReadRequest request, StreamId[] ids) : KeyWait
 {
     // The default COUNT for a woken client, so that an old id does not return the whole stream.

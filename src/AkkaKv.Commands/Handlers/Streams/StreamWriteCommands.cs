@@ -10,7 +10,10 @@ internal static class StreamWriteCommands
 {
     private static ReadOnlySpan<byte> IdTooSmall => "ERR The ID specified in XADD is equal or smaller than the target stream top item"u8;
 
-    /// <summary>XADD key [NOMKSTREAM] [KEEPREF | DELREF | ACKED] [IDMPAUTO producer | IDMP producer id] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] * | id field value…: the entry's id.</summary>
+    /// <summary>
+    /// XADD key [NOMKSTREAM] [KEEPREF | DELREF | ACKED] [IDMPAUTO producer | IDMP producer id] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] * | id field
+    /// value…: the entry's id.
+    /// </summary>
     public static void Add(CommandContext context)
     {
         if (!TrimOptions.TryReadForAdd(context, out TrimOptions options))

@@ -145,7 +145,9 @@ internal struct TrimOptions
         ProducerArgument = ++index;
         if (context.Args[index].IsEmpty)
         {
-            context.Reply.Error(DerivesIdempotentId ? "ERR syntax error, IDMPAUTO requires a non-empty producer ID"u8 : "ERR syntax error, IDMP requires a non-empty producer ID"u8);
+            context.Reply.Error(DerivesIdempotentId
+                ? "ERR syntax error, IDMPAUTO requires a non-empty producer ID"u8
+                : "ERR syntax error, IDMP requires a non-empty producer ID"u8);
             return false;
         }
 

@@ -9,8 +9,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Strings;
 
 /// <summary>
-/// INCREX: a counter with bounds and an expiry. It answers the value and the increment that was applied. A result beyond a bound changes nothing, not even the expiry,
-/// unless SATURATE is given. Replicas receive the result as SET.
+/// INCREX: a counter with bounds and an expiry. It answers the value and the increment that was applied. A result beyond a bound changes nothing, not even the
+/// expiry, unless SATURATE is given. Replicas receive the result as SET.
 /// </summary>
 internal static class BoundedIncrementCommand
 {
@@ -129,7 +129,9 @@ internal static class BoundedIncrementCommand
         return false;
     }
 
-    /// <summary>Runs the checks that follow the bounds checks, in Redis's order, and looks up the key. On failure, writes the error and returns false.</summary>
+    /// <summary>
+    /// Runs the checks that follow the bounds checks, in Redis's order, and looks up the key. On failure, writes the error and returns false.
+    /// </summary>
     private static bool TryBegin(CommandContext context, IncrementRequest request, bool hasRange, out Entry entry, out long expireAtMs)
     {
         entry = default;

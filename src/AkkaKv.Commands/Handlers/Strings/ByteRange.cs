@@ -3,7 +3,10 @@ namespace AkkaKv.Commands.Handlers.Strings;
 /// <summary>The rule by which GETRANGE, BITCOUNT and BITPOS read a start and an end: both included, negative ones count from the end.</summary>
 internal static class ByteRange
 {
-    /// <summary>Converts start and end to positions in a value of <paramref name="length"/> units. Returns false if the range is empty. A reversed pair of negative positions is empty, even if both lie before the start.</summary>
+    /// <summary>
+    /// Converts start and end to positions in a value of <paramref name="length"/> units. Returns false if the range is empty. A reversed pair of negative
+    /// positions is empty, even if both lie before the start.
+    /// </summary>
     public static bool TryClamp(ref long start, ref long end, long length) =>
         !(start < 0 && end < 0 && start > end) && TryClampEach(ref start, ref end, length);
 

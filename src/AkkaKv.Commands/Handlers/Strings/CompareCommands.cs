@@ -25,7 +25,9 @@ internal static class CompareCommands
         context.Reply.Bulk(digest);
     }
 
-    /// <summary>DELEX key [IFEQ value | IFNE value | IFDEQ digest | IFDNE digest]: 1 if it was removed. Without a condition the key may have any type.</summary>
+    /// <summary>
+    /// DELEX key [IFEQ value | IFNE value | IFDEQ digest | IFDNE digest]: 1 if it was removed. Without a condition the key may have any type.
+    /// </summary>
     public static void DeleteIf(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];

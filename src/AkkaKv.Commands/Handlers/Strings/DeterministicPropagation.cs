@@ -7,7 +7,9 @@ namespace AkkaKv.Commands.Handlers.Strings;
 /// <summary>Propagates commands whose effect depends on the clock or the processor as their results, with absolute times.</summary>
 internal static class DeterministicPropagation
 {
-    /// <summary>Propagates a SET that Redis 7.0 understands, for a value stored by a newer command or option. With <paramref name="keepsExpiry"/> the time is ignored.</summary>
+    /// <summary>
+    /// Propagates a SET that Redis 7.0 understands, for a value stored by a newer command or option. With <paramref name="keepsExpiry"/> the time is ignored.
+    /// </summary>
     public static void Set(CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs, bool keepsExpiry)
     {
         if (keepsExpiry)

@@ -39,7 +39,9 @@ internal static class MultiSetCommands
         context.Reply.Integer(1);
     }
 
-    /// <summary>MSETEX n key value… [NX | XX] [EX | PX | EXAT | PXAT time | KEEPTTL]: 1 if all were set, 0 if none. Replicas receive a SET for each key.</summary>
+    /// <summary>
+    /// MSETEX n key value… [NX | XX] [EX | PX | EXAT | PXAT time | KEEPTTL]: 1 if all were set, 0 if none. Replicas receive a SET for each key.
+    /// </summary>
     public static void MultiSetWithExpiry(CommandContext context)
     {
         if (!TryReadOptions(context, out int end, out StringOptions options) || !SetCommands.TryReadExpiry(context, options, out long expireAtMs))
@@ -75,7 +77,9 @@ internal static class MultiSetCommands
         context.Reply.Integer(1);
     }
 
-    /// <summary>Parses MSETEX's count and options; <paramref name="end"/> is the argument index after the last value. On failure, writes the error and returns false.</summary>
+    /// <summary>
+    /// Parses MSETEX's count and options; <paramref name="end"/> is the argument index after the last value. On failure, writes the error and returns false.
+    /// </summary>
     private static bool TryReadOptions(CommandContext context, out int end, out StringOptions options)
     {
         (end, options) = (0, default);

@@ -74,7 +74,8 @@ internal static class SetCommands
     {
         holds = !options.Has(old.Exists ? StringFlags.IfAbsent : StringFlags.IfPresent | StringFlags.IfEqual | StringFlags.IfDigestEqual);
         return !holds || !old.Exists || options.ComparedArgument == 0
-            || (context.IsStringOrMissing(old) && ValueCondition.TryTest(context, options.Flags, context.Args[options.ComparedArgument], old.StringValue, out holds));
+            || (context.IsStringOrMissing(old)
+                && ValueCondition.TryTest(context, options.Flags, context.Args[options.ComparedArgument], old.StringValue, out holds));
     }
 
     private static void Store(CommandContext context, in StringOptions options, bool existed, long expireAtMs)

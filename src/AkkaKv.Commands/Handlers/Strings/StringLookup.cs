@@ -20,7 +20,9 @@ internal static class StringLookup
         return context.IsStringOrMissing(entry);
     }
 
-    /// <summary>The maximum value length in bytes: proto-max-bulk-len, because a longer value could not be sent. That setting does not limit a master's commands.</summary>
+    /// <summary>
+    /// The maximum value length in bytes: proto-max-bulk-len, because a longer value could not be sent. That setting does not limit a master's commands.
+    /// </summary>
     public static long SizeLimit(this CommandContext context) =>
         context.IsReplicated ? Database.MaxLength : context.Settings.ProtoMaxBulkLength;
 
@@ -67,7 +69,9 @@ internal static class StringLookup
         return entry;
     }
 
-    /// <summary>Like <see cref="ReplaceString"/> for a key that was not looked up yet. If it has expired, its removal is published first, as for any other access.</summary>
+    /// <summary>
+    /// Like <see cref="ReplaceString"/> for a key that was not looked up yet. If it has expired, its removal is published first, as for any other access.
+    /// </summary>
     public static Entry OverwriteString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         if (context.Database.ExpiringCount > 0 || context.Engine.KeyChanges.AnnouncesOverwrites)
@@ -87,7 +91,10 @@ internal static class StringLookup
         return entry;
     }
 
-    /// <summary>Opens a string of <paramref name="length"/> bytes for editing in place. A missing key is created, and added bytes are zero. The handler must signal the change itself.</summary>
+    /// <summary>
+    /// Opens a string of <paramref name="length"/> bytes for editing in place. A missing key is created, and added bytes are zero. The handler must signal the
+    /// change itself.
+    /// </summary>
     public static Span<byte> OpenString(this CommandContext context, ReadOnlySpan<byte> key, int length)
     {
         Span<byte> value = context.Database.ResizeString(key, length);

@@ -91,7 +91,8 @@ public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgumen
         TryParse(arguments, first, forSet: true, mixesTimes, out options) && !options.Has(StringFlags.ReturnOld | AnyComparison);
 
     /// <summary>The flag of EX, PX, EXAT or PXAT; <see cref="StringFlags.None"/> for any other word.</summary>
-    public static StringFlags TimeOf(ReadOnlySpan<byte> text) => TryReadWord(text, forSet: false, out StringFlags word, out _) ? word & AnyTime : StringFlags.None;
+    public static StringFlags TimeOf(ReadOnlySpan<byte> text) =>
+        TryReadWord(text, forSet: false, out StringFlags word, out _) ? word & AnyTime : StringFlags.None;
 
     private static bool TryParse(in Arguments arguments, int first, bool forSet, bool mixesTimes, out StringOptions options)
     {

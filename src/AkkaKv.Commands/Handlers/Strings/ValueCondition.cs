@@ -23,7 +23,9 @@ internal static class ValueCondition
     public static void WriteDigest(ReadOnlySpan<byte> value, Span<byte> digest) =>
         Utf8Formatter.TryFormat(XxHash3.HashToUInt64(value), digest, out _, new StandardFormat('x', DigestLength));
 
-    /// <summary>Tests a value against the argument of the condition in <paramref name="flags"/>. False: the argument is no digest, and the error is written.</summary>
+    /// <summary>
+    /// Tests a value against the argument of the condition in <paramref name="flags"/>. False: the argument is no digest, and the error is written.
+    /// </summary>
     public static bool TryTest(CommandContext context, StringFlags flags, ReadOnlySpan<byte> argument, ReadOnlySpan<byte> value, out bool holds)
     {
         holds = false;

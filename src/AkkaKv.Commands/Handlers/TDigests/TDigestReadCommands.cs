@@ -172,6 +172,7 @@ internal static class TDigestReadCommands
     {
         bool isInteger = DecimalNumber.TryParse(text, out long integer);
         rank = integer;
-        return context.Require(isInteger, "ERR T-Digest: error parsing rank"u8) && context.Require(integer >= 0, "ERR T-Digest: rank needs to be non negative"u8);
+        return context.Require(isInteger, "ERR T-Digest: error parsing rank"u8)
+            && context.Require(integer >= 0, "ERR T-Digest: rank needs to be non negative"u8);
     }
 }

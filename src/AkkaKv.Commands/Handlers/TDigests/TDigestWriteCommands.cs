@@ -25,7 +25,8 @@ internal static class TDigestWriteCommands
         if (context.RequireArity(args.Count is 2 or 4)
             && context.TryWrite(args[1], DataType.TDigest, out Entry entry)
             && context.Require(!entry.Exists, "ERR T-Digest: key already exists"u8)
-            && (args.Count == 2 || (context.Require(context.IndexOfWord(2, "COMPRESSION"u8) >= 0, WrongKeyword) && TryReadCompression(context, 3, out compression)))
+            && (args.Count == 2
+                || (context.Require(context.IndexOfWord(2, "COMPRESSION"u8) >= 0, WrongKeyword) && TryReadCompression(context, 3, out compression)))
             && context.Require(compression <= TDigestView.CompressionMax, "ERR T-Digest: allocation failed"u8))
         {
             TDigestEditor.Create(context.Database, args[1], (int)compression);
@@ -69,7 +70,9 @@ internal static class TDigestWriteCommands
         }
     }
 
-    /// <summary>TDIGEST.MERGE destination numkeys source [source …] [COMPRESSION compression] [OVERRIDE]. As in Redis, the destination loses its expiry.</summary>
+    /// <summary>
+    /// TDIGEST.MERGE destination numkeys source [source …] [COMPRESSION compression] [OVERRIDE]. As in Redis, the destination loses its expiry.
+    /// </summary>
     public static void Merge(CommandContext context)
     {
         Arguments args = context.Args;

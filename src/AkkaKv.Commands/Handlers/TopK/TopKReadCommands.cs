@@ -88,5 +88,6 @@ internal static class TopKReadCommands
         context.TryFindSketch(1, DataType.TopK, forWrite, "TopK: key does not exist"u8, out entry);
 
     /// <summary>Redis accepts any prefix of the keyword.</summary>
-    private static bool Abbreviates(ReadOnlySpan<byte> text, ReadOnlySpan<byte> word) => text.Length <= word.Length && Ascii.EqualsIgnoreCase(text, word[..text.Length]);
+    private static bool Abbreviates(ReadOnlySpan<byte> text, ReadOnlySpan<byte> word) =>
+        text.Length <= word.Length && Ascii.EqualsIgnoreCase(text, word[..text.Length]);
 }

@@ -62,7 +62,9 @@ internal static class TopKWriteCommands
         context.SignalModified(args[1]);
     }
 
-    /// <summary>TOPK.INCRBY key item increment [item increment …]. As in Redis, the items before a bad increment are counted, and its error ends the array.</summary>
+    /// <summary>
+    /// TOPK.INCRBY key item increment [item increment …]. As in Redis, the items before a bad increment are counted, and its error ends the array.
+    /// </summary>
     public static void IncrementBy(CommandContext context)
     {
         Arguments args = context.Args;
@@ -123,10 +125,13 @@ internal static class TopKWriteCommands
         }
 
         var list = new TopKView(entry);
-        return context.Require(list.ItemBytes + Math.Min(total, longest * list.K) <= TopKView.ItemBytesMax, "TopK: the items of a list may have at most 64 MB together"u8);
+        return context.Require(
+            list.ItemBytes + Math.Min(total, longest * list.K) <= TopKView.ItemBytesMax, "TopK: the items of a list may have at most 64 MB together"u8);
     }
 
-    private static bool TryParseDimension(ReadOnlySpan<byte> text, out long value) => DecimalNumber.TryParse(text, out value) && value is >= 1 and <= uint.MaxValue;
+    private static bool TryParseDimension(ReadOnlySpan<byte> text, out long value) =>
+        DecimalNumber.TryParse(text, out value) && value is >= 1 and <= uint.MaxValue;
 
-    private static bool TryParseIncrement(ReadOnlySpan<byte> text, out long value) => DecimalNumber.TryParse(text, out value) && value is >= 0 and <= TopKEditor.IncrementMax;
+    private static bool TryParseIncrement(ReadOnlySpan<byte> text, out long value) =>
+        DecimalNumber.TryParse(text, out value) && value is >= 0 and <= TopKEditor.IncrementMax;
 }

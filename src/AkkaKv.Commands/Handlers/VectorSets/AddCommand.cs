@@ -6,8 +6,8 @@ using AkkaKv.Keyspace.Vectors;
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
 /// <summary>
-/// VADD key [REDUCE dimensions] FP32|VALUES vector element [option …]. It is propagated as it came, since nothing in it is random. Unlike in Redis, that includes a VADD of an element
-/// that exists.
+/// VADD key [REDUCE dimensions] FP32|VALUES vector element [option …]. It is propagated as it came, since nothing in it is random. Unlike in Redis, that
+/// includes a VADD of an element that exists.
 /// </summary>
 internal static class AddCommand
 {
@@ -38,7 +38,9 @@ internal static class AddCommand
             return;
         }
 
-        VectorSetShape shape = reduced == 0 ? new(vector.Length, options.Quantization, options.M) : new((int)reduced, options.Quantization, options.M, vector.Length);
+        VectorSetShape shape = reduced == 0
+            ? new(vector.Length, options.Quantization, options.M)
+            : new((int)reduced, options.Quantization, options.M, vector.Length);
         if ((entry.Exists ? Agrees(context, shape, entry.ReadVectorSet().Shape) : MayCreate(context, shape)) && TryPrepare(context, shape, ref vector))
         {
             Add(context, entry, shape, context.Args[index], vector, options);
@@ -108,7 +110,8 @@ internal static class AddCommand
         // The rest of the shape was checked when it was read.
         if (!shape.IsValid)
         {
-            context.Reply.Error($"ERR the projection is too large: the dimensions before and after REDUCE, multiplied, may be at most {VectorSetShape.ProjectionCellsMax}");
+            context.Reply.Error(
+                $"ERR the projection is too large: the dimensions before and after REDUCE, multiplied, may be at most {VectorSetShape.ProjectionCellsMax}");
         }
 
         return shape.IsValid;

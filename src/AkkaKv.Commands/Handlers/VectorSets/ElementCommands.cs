@@ -57,7 +57,8 @@ internal static class ElementCommands
     {
         Arguments args = context.Args;
         if (context.TryWrite(args[1], DataType.VectorSet, out Entry entry)
-            && context.Require(context.Database.TryLoadVector(args[1], entry, args[2], args[3], args[4]), "ERR the record is damaged or does not continue this vector set"u8))
+            && context.Require(context.Database.TryLoadVector(args[1], entry, args[2], args[3], args[4]),
+                "ERR the record is damaged or does not continue this vector set"u8))
         {
             context.Touch(context.Database.Find(args[1]));
             context.SignalModified(args[1]);

@@ -8,7 +8,10 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
-/// <summary>A VSIM that runs in steps between other requests, and looks up its key before each step. If the set is gone, the request is executed again, and gets the reply that is correct by then: another set's result, an empty result or a redirection.</summary>
+/// <summary>
+/// A VSIM that runs in steps between other requests, and looks up its key before each step. If the set is gone, the request is executed again, and gets the
+/// reply that is correct by then: another set's result, an empty result or a redirection.
+/// </summary>
 internal sealed class LongSimilaritySearch
 {
     // A filter can cost much more than a comparison, and so can an element that is copied.

@@ -41,9 +41,11 @@ internal static class SimilarityCommand
         // The set's size bounds the memory of a search, whatever COUNT and EF say.
         int count = (int)Math.Min(options.Count, set.Count);
         var limits = new SearchLimits(
-            count, (int)Math.Clamp(options.Ef, count, set.Count), !options.HasFilter ? long.MaxValue : options.Effort > 0 ? options.Effort : (long)count * EffortPerResult, options.IsExact);
+            count, (int)Math.Clamp(options.Ef, count, set.Count),
+            !options.HasFilter ? long.MaxValue : options.Effort > 0 ? options.Effort : (long)count * EffortPerResult, options.IsExact);
 
-        // Clients with tracking are answered at once. If the key changed during an incremental search, the invalidation would arrive before the reply that it invalidates.
+        // Clients with tracking are answered at once. If the key changed during an incremental search, the invalidation would arrive before the reply that it
+        // invalidates.
         if (!TryAnswerAtOnce(context, set, query, limits, options, mustBeShort: context.MayWait && context.Session.Tracking is null))
         {
             LongSimilaritySearch.Start(context, set, query, limits, options);
@@ -51,7 +53,8 @@ internal static class SimilarityCommand
     }
 
     /// <summary>Returns false if the search must be short but is not. A filter's cost is known only by trying.</summary>
-    private static bool TryAnswerAtOnce(CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options, bool mustBeShort)
+    private static bool TryAnswerAtOnce(
+        CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options, bool mustBeShort)
     {
         long comparisonsMax = mustBeShort ? ShortSearchSteps * set.ComparisonsPerStep : long.MaxValue;
         long visitsMax = set.Count <= comparisonsMax ? long.MaxValue : Math.Max(1, comparisonsMax / set.ComparisonsPerVisit);
@@ -62,7 +65,9 @@ internal static class SimilarityCommand
 
         FilterEvaluator? filter = options.HasFilter ? VectorWorkspace.OfThread.Evaluator : null;
         filter?.Begin(set.Count, mustBeShort ? ShortFilterSteps : long.MaxValue);
-        VectorMatches matches = limits.IsExact ? set.Scan(query, limits.Count, filter) : set.Search(query, limits.Ef, filter, Math.Min(limits.Effort, visitsMax));
+        VectorMatches matches = limits.IsExact
+            ? set.Scan(query, limits.Count, filter)
+            : set.Search(query, limits.Ef, filter, Math.Min(limits.Effort, visitsMax));
         filter?.Trim();
         bool isExhausted = filter is { IsExhausted: true };
         if (mustBeShort && (isExhausted || (matches.HasUsedUpEffort && visitsMax < limits.Effort)))
@@ -142,7 +147,8 @@ internal static class SimilarityCommand
 
     private static bool TryReadFlag(CommandContext context, int index, ref SimilarityOptions options)
     {
-        (bool isScores, bool isAttributes, bool isTruth) = (context.IsWord(index, "WITHSCORES"u8), context.IsWord(index, "WITHATTRIBS"u8), context.IsWord(index, "TRUTH"u8));
+        (bool isScores, bool isAttributes, bool isTruth) = (context.IsWord(index, "WITHSCORES"u8), context.IsWord(index, "WITHATTRIBS"u8),
+            context.IsWord(index, "TRUTH"u8));
         options.WithScores |= isScores;
         options.WithAttributes |= isAttributes;
         options.IsExact |= isTruth;

@@ -6,10 +6,13 @@ namespace AkkaKv.Commands.Handlers.VectorSets;
 /// <summary>A copy of an element, taken when a search visited it.</summary>
 internal readonly record struct SimilarityMatchCopy(byte[] Name, float Distance, byte[] Attributes);
 
-/// <summary>The nearest elements that an incremental search has found, without duplicates. They are copies, because the set may change before the reply is written.</summary>
+/// <summary>
+/// The nearest elements that an incremental search has found, without duplicates. They are copies, because the set may change before the reply is written.
+/// </summary>
 internal sealed class SimilarityMatchCopies(int countMax, SimilarityOptions options) : IMatchCollector
 {
-    // Ordered by the complement of the rank, so that the farthest match is first. Both collections are preallocated, because growing them would make a step too slow.
+    // Ordered by the complement of the rank, so that the farthest match is first. Both collections are preallocated, because growing them would make a step too
+    // slow.
     private readonly PriorityQueue<SimilarityMatchCopy, long> _matches = new(countMax);
     private readonly HashSet<byte[]> _names = new(countMax, ByteKeyComparer.Instance);
 

@@ -20,7 +20,9 @@ internal static class VectorArguments
     {
         vector = default;
         bool isRead = index + 1 < context.Args.Count
-            && (context.IsWord(index, "FP32"u8) ? TryReadBytes(context.Args[index + 1], out vector) : context.IsWord(index, "VALUES"u8) && TryReadValues(context, ref index, out vector));
+            && (context.IsWord(index, "FP32"u8)
+                ? TryReadBytes(context.Args[index + 1], out vector)
+                : context.IsWord(index, "VALUES"u8) && TryReadValues(context, ref index, out vector));
         index += 2;
         return context.Require(isRead, InvalidVector);
     }
@@ -38,7 +40,8 @@ internal static class VectorArguments
     }
 
     /// <summary>Whether the argument is this option and a value follows it.</summary>
-    public static bool IsOption(this CommandContext context, int index, ReadOnlySpan<byte> name) => index + 1 < context.Args.Count && context.IsWord(index, name);
+    public static bool IsOption(this CommandContext context, int index, ReadOnlySpan<byte> name) =>
+        index + 1 < context.Args.Count && context.IsWord(index, name);
 
     public static bool TryReadBetween(this CommandContext context, int index, long least, long most, ReadOnlySpan<byte> error, out long value) =>
         context.Require(DecimalNumber.TryParse(context.Args[index], out value) && value >= least && value <= most, error);

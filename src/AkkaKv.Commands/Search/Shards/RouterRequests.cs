@@ -11,7 +11,9 @@ internal static class RouterRequests
     public static bool IsFromRouter(CommandContext context) =>
         context is { Session.IsRouted: true, IsInTransaction: false, IsInScript: false } && context.IsWord(0, context.Row.NameBytes.Span);
 
-    /// <summary>A handler that describes indexes. A shard without slots misses changes of them, so it makes a router wait for its next slot map instead.</summary>
+    /// <summary>
+    /// A handler that describes indexes. A shard without slots misses changes of them, so it makes a router wait for its next slot map instead.
+    /// </summary>
     public static CommandHandler OfOwners(CommandHandler handler) => SearchCommand.Of(context =>
     {
         if (context is { Session.IsRouted: true, Engine.Cluster.HasSlots: false })
@@ -24,5 +26,6 @@ internal static class RouterRequests
 
     /// <summary>The error for a command that concerns all shards.</summary>
     public static string Refusal(CommandContext context) =>
-        $"ERR {context.Row.Name.ToUpperInvariant()} concerns all shards, and this node has only some slots; send it to the router, outside of transactions and scripts";
+        $"ERR {context.Row.Name.ToUpperInvariant()} concerns all shards, and this node has only some slots; "
+            + $"send it to the router, outside of transactions and scripts";
 }

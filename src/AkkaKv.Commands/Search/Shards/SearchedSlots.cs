@@ -7,8 +7,8 @@ namespace AkkaKv.Commands.Search.Shards;
 
 /// <summary>The slots that one query searches: all that the shard owns when the request arrives.</summary>
 /// <remarks>
-/// The right to serve them is needed on arrival, as for any read: it shows that this node has every write that was acknowledged before. Afterwards the slots only have to keep their keys.
-/// A slot that arrives later stays hidden, since the query may be past some of its keys.
+/// The right to serve them is needed on arrival, as for any read: it shows that this node has every write that was acknowledged before. Afterwards the slots
+/// only have to keep their keys. A slot that arrives later stays hidden, since the query may be past some of its keys.
 /// </remarks>
 internal sealed class SearchedSlots
 {
@@ -35,7 +35,9 @@ internal sealed class SearchedSlots
     /// <summary>For <see cref="QueryScope.Slots"/>.</summary>
     public SlotFilter? Filter { get; }
 
-    /// <summary>The map, if it gives this shard slots. A router may still ask a node that has lost its slots or its disk, and that node's definitions do not count.</summary>
+    /// <summary>
+    /// The map, if it gives this shard slots. A router may still ask a node that has lost its slots or its disk, and that node's definitions do not count.
+    /// </summary>
     public static SlotMap RequireAny(ClusterState cluster) =>
         cluster.HasSlots ? cluster.NewestMap! : throw new SearchException("TRYAGAIN A shard's master does not have its slots; no partial result is given");
 

@@ -6,7 +6,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search.Shards;
 
-/// <summary>Commands that change definitions, at one of several shards. All shards must define their indexes alike, so only a router and the cluster's own tools may send them.</summary>
+/// <summary>
+/// Commands that change definitions, at one of several shards. All shards must define their indexes alike, so only a router and the cluster's own tools may
+/// send them.
+/// </summary>
 internal static class ShardDefinitionCommands
 {
     /// <summary>A handler that answers a router with the shard's slots, whether the change was in effect already, and the usual reply.</summary>
@@ -46,19 +49,22 @@ internal static class ShardDefinitionCommands
     /// <summary>Whether FT.ALTER is already in effect.</summary>
     public static bool HasFields(CommandContext context) => context.Engine.Indexes.Find(context.Name(1))?.Definition is { } index
         && DefinitionParser.Alter(index with { Fields = [] }, context.Args).Fields
-            .All(added => index.FindField(added.Name) is { } present && IndexCatalog.AreEqual(index with { Fields = [present] }, index with { Fields = [added] }));
+            .All(added => index.FindField(added.Name) is { } present
+                && IndexCatalog.AreEqual(index with { Fields = [present] }, index with { Fields = [added] }));
 
     /// <summary>Whether FT.DROPINDEX is already in effect.</summary>
     public static bool LacksIndex(CommandContext context) => context.Engine.Indexes.Find(context.Name(1)) is null;
 
     /// <summary>Whether FT.ALIASADD is already in effect.</summary>
-    public static bool HasAlias(CommandContext context) => !LacksAlias(context) && context.Engine.Indexes.Find(context.Name(1))!.Definition.Name == context.Name(2);
+    public static bool HasAlias(CommandContext context) =>
+        !LacksAlias(context) && context.Engine.Indexes.Find(context.Name(1))!.Definition.Name == context.Name(2);
 
     /// <summary>Whether FT.ALIASDEL is already in effect.</summary>
     public static bool LacksAlias(CommandContext context) => !context.Engine.Indexes.HasAlias(context.Name(1));
 
     /// <summary>A replication stream or a file, a slot move, or a restore, which visits every shard itself.</summary>
-    private static bool IsInternal(ClientSession session) => session is { Kind: SessionKind.Master } or { Import: not null } or { IsBackupTool: true } or { IsImportSource: true };
+    private static bool IsInternal(ClientSession session) =>
+        session is { Kind: SessionKind.Master } or { Import: not null } or { IsBackupTool: true } or { IsImportSource: true };
 
     private static bool Holds(Func<CommandContext, bool> isInEffect, CommandContext context)
     {

@@ -11,7 +11,9 @@ namespace AkkaKv.Commands.Search.Shards;
 /// <summary>Reads FT.SEARCH or FT.AGGREGATE, from the command's name on.</summary>
 internal delegate IQueryRequest RequestReader(CommandContext context, in Arguments request, IndexDefinition index);
 
-/// <summary>FT.SEARCH and FT.AGGREGATE at a node of a cluster with slots: the stages that a router asks for, or a whole query while this shard has every slot.</summary>
+/// <summary>
+/// FT.SEARCH and FT.AGGREGATE at a node of a cluster with slots: the stages that a router asks for, or a whole query while this shard has every slot.
+/// </summary>
 internal static class ShardQueries
 {
     /// <summary>The router and the merging master each hold all parts, more than once.</summary>
@@ -58,7 +60,8 @@ internal static class ShardQueries
         AnswerStage(context, entry, stage with { Fingerprint = fingerprint }, request, slots);
     }
 
-    private static SearchedSlots FindSlots(CommandContext context, ClusterState cluster) => new(cluster, context.Engine.Server.TimestampNanoseconds / 1_000_000);
+    private static SearchedSlots FindSlots(CommandContext context, ClusterState cluster) =>
+        new(cluster, context.Engine.Server.TimestampNanoseconds / 1_000_000);
 
     private static void AnswerWhole(CommandContext context, ClusterState cluster, RequestReader read)
     {
@@ -94,7 +97,8 @@ internal static class ShardQueries
             var scope = queries.ScopeOf(reply, nowMs) with { Slots = slots.Filter, Statistics = stage.Inputs };
             try
             {
-                foreach (WorkStep step in slots.Guard(givesStatistics ? TextStatistics.Collect(entry.Index, request.Query, part) : request.AnswerPart(entry.Index, scope, part)))
+                foreach (WorkStep step in slots.Guard(
+                    givesStatistics ? TextStatistics.Collect(entry.Index, request.Query, part) : request.AnswerPart(entry.Index, scope, part)))
                 {
                     CheckLength(part, bytesMax);
                     yield return step;
@@ -118,7 +122,8 @@ internal static class ShardQueries
     {
         SearchedSlots.RequireAny(cluster);
         QueryScheduler queries = context.Engine.Queries;
-        queries.Run(context, entry: null, request.TimeoutMs, (reply, nowMs) => request.Merge(stage.Inputs, queries.ScopeOf(reply, nowMs) with { Slots = cluster.Owns }));
+        queries.Run(context, entry: null, request.TimeoutMs,
+            (reply, nowMs) => request.Merge(stage.Inputs, queries.ScopeOf(reply, nowMs) with { Slots = cluster.Owns }));
     }
 
     private static void CheckLength(OutputBuffer part, long bytesMax)

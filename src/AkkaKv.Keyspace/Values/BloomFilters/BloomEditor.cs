@@ -13,7 +13,8 @@ public readonly unsafe struct BloomEditor
     public BloomView View => new(_location.Block);
 
     /// <summary>Bytes that <see cref="Grow"/> would take; 0 if the filter cannot grow any further.</summary>
-    public long NextLayerBytes => NextLayer is var next && next.IsConsistent && FilterLimits.AllowsLayer(View.LayerCount, View.DataBytes, next.Bytes) ? (long)next.Bytes : 0;
+    public long NextLayerBytes =>
+        NextLayer is var next && next.IsConsistent && FilterLimits.AllowsLayer(View.LayerCount, View.DataBytes, next.Bytes) ? (long)next.Bytes : 0;
 
     private BloomRoot* Root => (BloomRoot*)_location.Address;
 

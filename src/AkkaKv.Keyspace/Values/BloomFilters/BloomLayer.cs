@@ -63,7 +63,13 @@ public struct BloomLayer
             return default;
         }
 
-        var layer = new BloomLayer { Capacity = (ulong)capacity, ErrorRate = errorRate, BitsPerItem = bitsPerItem, Hashes = (uint)Math.Ceiling(Ln2 * bitsPerItem) };
+        var layer = new BloomLayer
+        {
+            Capacity = (ulong)capacity,
+            ErrorRate = errorRate,
+            BitsPerItem = bitsPerItem,
+            Hashes = (uint)Math.Ceiling(Ln2 * bitsPerItem),
+        };
         var bits = Math.Max((ulong)needed, 1);
         if ((options & BloomOptions.ExactSize) == 0)
         {

@@ -24,7 +24,8 @@ internal readonly record struct BloomHash(ulong First, ulong Step)
 /// <summary>Tests and sets the bits of items in one layer.</summary>
 internal unsafe struct BloomProbes(BloomLayer layer)
 {
-    // A full layer has half of its bits set, so four probes reject fifteen of sixteen absent items. Taken without a branch between them, their cache misses overlap.
+    // A full layer has half of its bits set, so four probes reject fifteen of sixteen absent items. Taken without a branch between them, their cache misses
+    // overlap.
     private const int Group = 4;
 
     private readonly ulong _bits = layer.UsedBits;
@@ -64,7 +65,9 @@ internal unsafe struct BloomProbes(BloomLayer layer)
         }
     }
 
-    /// <summary>The remainder of <paramref name="hash"/> by the number of bits, without a division (Barrett reduction). The estimated quotient is at most one too small.</summary>
+    /// <summary>
+    /// The remainder of <paramref name="hash"/> by the number of bits, without a division (Barrett reduction). The estimated quotient is at most one too small.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly ulong PositionOf(ulong hash)
     {

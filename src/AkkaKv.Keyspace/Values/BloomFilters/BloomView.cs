@@ -53,13 +53,16 @@ public readonly unsafe struct BloomView
     /// <summary>True if the item was added, and at the filter's error rate for one that was not.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Contains(BloomHash.Of(item, _root->Options));
 
-    /// <summary>The bytes from <paramref name="offset"/>, counted across all bit arrays, to the end of that layer; empty if the offset is out of range.</summary>
+    /// <summary>
+    /// The bytes from <paramref name="offset"/>, counted across all bit arrays, to the end of that layer; empty if the offset is out of range.
+    /// </summary>
     public ReadOnlySpan<byte> DataFrom(long offset) => _root->Chain.From(offset);
 
     /// <summary>Writes everything but the bit arrays, as BF.SCANDUMP has it.</summary>
     public void WriteHeader(Span<byte> header)
     {
-        MemoryMarshal.Write(header, new BloomHeader { Items = _root->Items, LayerCount = (uint)LayerCount, Options = _root->Options, Expansion = _root->Expansion });
+        MemoryMarshal.Write(
+            header, new BloomHeader { Items = _root->Items, LayerCount = (uint)LayerCount, Options = _root->Options, Expansion = _root->Expansion });
         var layers = MemoryMarshal.Cast<byte, BloomLayer>(header[BloomHeader.Length..]);
         for (var index = 0; index < LayerCount; index++)
         {

@@ -24,7 +24,8 @@ public static class CuckooAccess
                 root.Chain.Append(heap, (int)buckets * header.BucketSize, new CuckooBuckets((uint)buckets, header.BucketSize));
             }
 
-            return new CuckooEditor(database.Create(key, DataType.Cuckoo, ValueLayout.Structured, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooRoot>(in root))));
+            return new CuckooEditor(
+                database.Create(key, DataType.Cuckoo, ValueLayout.Structured, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooRoot>(in root))));
         }
         catch
         {

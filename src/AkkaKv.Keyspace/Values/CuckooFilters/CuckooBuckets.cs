@@ -34,7 +34,8 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
 
     /// <summary>How often the item's fingerprint occurs in its two buckets. As in Redis, it counts twice if both are the same bucket.</summary>
     public int CountOf(byte* data, CuckooItem item) =>
-        new ReadOnlySpan<byte>(At(data, item.Home), size).Count(item.Fingerprint) + new ReadOnlySpan<byte>(At(data, item.Alternative), size).Count(item.Fingerprint);
+        new ReadOnlySpan<byte>(At(data, item.Home), size).Count(item.Fingerprint) + new ReadOnlySpan<byte>(At(data, item.Alternative), size)
+            .Count(item.Fingerprint);
 
     /// <summary>
     /// Stores an item whose buckets are full by displacing a fingerprint to its other bucket, which may displace the next. Victims are taken in turn and not

@@ -3,7 +3,8 @@ using AkkaKv.Keyspace.Values.Filters;
 namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
 /// <summary>
-/// Changes a cuckoo filter. Layers, buckets and slots are tried in RedisBloom's order, so that the same commands give the same bytes. Valid as long as its entry.
+/// Changes a cuckoo filter. Layers, buckets and slots are tried in RedisBloom's order, so that the same commands give the same bytes. Valid as long as its
+/// entry.
 /// </summary>
 public readonly unsafe struct CuckooEditor
 {
@@ -111,7 +112,10 @@ public readonly unsafe struct CuckooEditor
         chunk.CopyTo(Root->Chain.From(offset));
     }
 
-    /// <summary>Moves a layer's fingerprints to older layers, and returns true if it is then empty. Older layers have no more buckets, so a bucket index here has all the bits they need.</summary>
+    /// <summary>
+    /// Moves a layer's fingerprints to older layers, and returns true if it is then empty. Older layers have no more buckets, so a bucket index here has all
+    /// the bits they need.
+    /// </summary>
     private static bool Drain(FilterLayer<CuckooBuckets>* layer, FilterLayer<CuckooBuckets>* oldest)
     {
         var isEmptied = true;

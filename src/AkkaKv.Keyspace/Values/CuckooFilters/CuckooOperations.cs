@@ -61,7 +61,8 @@ internal sealed class CuckooOperations() : FilterOperations<CuckooBuckets>("MBbl
     {
         var filter = entry.ReadCuckoo();
         var header = filter.Header;
-        foreach (var number in (ReadOnlySpan<ulong>)[header.LayerCount, header.Buckets, header.Items, header.Deletions, header.BucketSize, header.IterationsMax, header.Expansion])
+        foreach (var number in (ReadOnlySpan<ulong>)[header.LayerCount, header.Buckets, header.Items, header.Deletions, header.BucketSize, header.IterationsMax,
+            header.Expansion])
         {
             fields.Number(number);
         }

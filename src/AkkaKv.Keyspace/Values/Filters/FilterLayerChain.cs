@@ -35,7 +35,8 @@ internal unsafe struct FilterLayerChain<TShape>
     public void Append(NativeHeap heap, int length, in TShape shape) => NativeMemory.Clear(AppendUndefined(heap, length, shape), (nuint)length);
 
     /// <summary>Adds a layer with a copy of <paramref name="data"/>.</summary>
-    public void Append(NativeHeap heap, ReadOnlySpan<byte> data, in TShape shape) => data.CopyTo(new Span<byte>(AppendUndefined(heap, data.Length, shape), data.Length));
+    public void Append(NativeHeap heap, ReadOnlySpan<byte> data, in TShape shape) =>
+        data.CopyTo(new Span<byte>(AppendUndefined(heap, data.Length, shape), data.Length));
 
     public void RemoveNewest(NativeHeap heap)
     {

@@ -3,7 +3,9 @@ namespace AkkaKv.Keyspace.Values.Filters;
 /// <summary>The limits of Bloom and cuckoo filters. Both consist of layers, which Redis calls sub-filters; a full filter grows by adding one.</summary>
 public static class FilterLimits
 {
-    /// <summary>Bytes of one layer. RDB files have it as one string, and this is the longest that the reader takes. It holds Redis's largest capacity at 1% errors.</summary>
+    /// <summary>
+    /// Bytes of one layer. RDB files have it as one string, and this is the longest that the reader takes. It holds Redis's largest capacity at 1% errors.
+    /// </summary>
     public const int LayerBytesMax = 1536 * 1024 * 1024;
 
     /// <summary>Bytes of all layers of a filter.</summary>
@@ -21,6 +23,9 @@ public static class FilterLimits
     /// <summary>Bytes of one chunk of SCANDUMP, as in Redis.</summary>
     public const int ChunkBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>Whether a filter of <paramref name="layers"/> layers and <paramref name="bytes"/> bytes may get a further layer of <paramref name="added"/> bytes.</summary>
-    public static bool AllowsLayer(int layers, long bytes, ulong added) => layers < LayersMax && added is > 0 and <= LayerBytesMax && bytes + (long)added <= BytesMax;
+    /// <summary>
+    /// Whether a filter of <paramref name="layers"/> layers and <paramref name="bytes"/> bytes may get a further layer of <paramref name="added"/> bytes.
+    /// </summary>
+    public static bool AllowsLayer(int layers, long bytes, ulong added) =>
+        layers < LayersMax && added is > 0 and <= LayerBytesMax && bytes + (long)added <= BytesMax;
 }

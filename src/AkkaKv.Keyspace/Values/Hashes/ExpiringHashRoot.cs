@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>The root of a large hash with expiring fields. It starts with an ordinary hash root, so code that ignores expiries can treat both alike. Expiring fields store their time in their blocks.</summary>
+/// <summary>
+/// The root of a large hash with expiring fields. It starts with an ordinary hash root, so code that ignores expiries can treat both alike. Expiring fields
+/// store their time in their blocks.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ExpiringHashRoot
 {

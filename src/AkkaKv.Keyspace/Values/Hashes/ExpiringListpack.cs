@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>A compact hash with expiring fields, as in Redis 7.4: a listpack of (field, value, expiry) triples, ordered by expiry. Fields without an expiry have 0 and come last, in insertion order, so expired fields are always a prefix. Fields are identified by their offset.</summary>
+/// <summary>
+/// A compact hash with expiring fields, as in Redis 7.4: a listpack of (field, value, expiry) triples, ordered by expiry. Fields without an expiry have 0 and
+/// come last, in insertion order, so expired fields are always a prefix. Fields are identified by their offset.
+/// </summary>
 /// <param name="location">The value's location. The caller has already called BeginChange.</param>
 internal readonly ref struct ExpiringListpack(ValueLocation location)
 {

@@ -3,7 +3,11 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>Edits a hash. It is compact up to <see cref="EncodingLimits.HashMaxListpackEntries"/> fields with no field or value longer than <see cref="EncodingLimits.HashMaxListpackValue"/>, and then permanently a table. Arguments must not point into the hash itself. The caller must remove a hash that has become empty.</summary>
+/// <summary>
+/// Edits a hash. It is compact up to <see cref="EncodingLimits.HashMaxListpackEntries"/> fields with no field or value longer than
+/// <see cref="EncodingLimits.HashMaxListpackValue"/>, and then permanently a table. Arguments must not point into the hash itself. The caller must remove a
+/// hash that has become empty.
+/// </summary>
 public readonly unsafe ref struct HashEditor
 {
     private readonly ValueLocation _location;
@@ -81,7 +85,9 @@ public readonly unsafe ref struct HashEditor
         return removed;
     }
 
-    /// <summary>Sets when a field expires, Unix milliseconds, or takes its expiry away with <see cref="Database.NoExpiry"/>. False if there is no such field.</summary>
+    /// <summary>
+    /// Sets when a field expires, Unix milliseconds, or takes its expiry away with <see cref="Database.NoExpiry"/>. False if there is no such field.
+    /// </summary>
     public bool SetExpiry(ReadOnlySpan<byte> field, long expireAtMs)
     {
         if (!View.Contains(field))

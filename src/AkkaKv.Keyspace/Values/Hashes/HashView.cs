@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>A read-only view of a hash: a listpack of alternating fields and values, or a table of fields. Valid until the next change to its database. If a time is given, expired fields are hidden.</summary>
+/// <summary>
+/// A read-only view of a hash: a listpack of alternating fields and values, or a table of fields. Valid until the next change to its database. If a time is
+/// given, expired fields are hidden.
+/// </summary>
 public readonly unsafe ref struct HashView
 {
     // A time at which no field has expired.
@@ -192,8 +195,8 @@ public readonly unsafe ref struct HashView
     }
 
     /// <summary>
-    /// Visits a few fields and returns the cursor to continue with; starts with 0, and is finished when it returns 0. Every field that is there from start to end is visited
-    /// at least once, whatever happens between the calls. A compact hash is visited at once.
+    /// Visits a few fields and returns the cursor to continue with; starts with 0, and is finished when it returns 0. Every field that is there from start to
+    /// end is visited at least once, whatever happens between the calls. A compact hash is visited at once.
     /// </summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, HashFieldVisitor<TState> visit)
     {

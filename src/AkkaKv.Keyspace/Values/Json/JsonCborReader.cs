@@ -149,7 +149,9 @@ internal static class JsonCborReader
     }
 
     private static ReadOnlySpan<byte> ReadString(scoped ref ReadOnlySpan<byte> cbor, MajorType type) =>
-        TypeOf(ReadHead(ref cbor, out var length)) == type ? Take(ref cbor, length) : throw new InvalidDataException($"a CBOR item of the type {type} is missing");
+        TypeOf(ReadHead(ref cbor, out var length)) == type
+            ? Take(ref cbor, length)
+            : throw new InvalidDataException($"a CBOR item of the type {type} is missing");
 
     private static ReadOnlySpan<byte> Take(scoped ref ReadOnlySpan<byte> cbor, ulong length)
     {

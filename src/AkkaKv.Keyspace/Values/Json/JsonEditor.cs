@@ -4,8 +4,8 @@ namespace AkkaKv.Keyspace.Values.Json;
 
 /// <summary>Changes a document in place. The caller checks <see cref="JsonLimits"/> first. Valid until a key of the database is added or removed.</summary>
 /// <remarks>
-/// A <i>location</i> is the <see cref="JsonChild.Position"/> of each step from the top value. An edit invalidates every <see cref="JsonValue"/> of the document, and
-/// the locations below the one that it was given; all others stay valid. New values must come from a <see cref="JsonParser"/>.
+/// A <i>location</i> is the <see cref="JsonChild.Position"/> of each step from the top value. An edit invalidates every <see cref="JsonValue"/> of the
+/// document, and the locations below the one that it was given; all others stay valid. New values must come from a <see cref="JsonParser"/>.
 /// </remarks>
 public readonly unsafe struct JsonEditor
 {
@@ -254,7 +254,8 @@ public readonly unsafe struct JsonEditor
     }
 
     /// <summary>
-    /// Exchanges bytes of a packed value for a gap of another size, which it returns. An <paramref name="offset"/> of 0 means the whole value, and any other its content.
+    /// Exchanges bytes of a packed value for a gap of another size, which it returns. An <paramref name="offset"/> of 0 means the whole value, and any other
+    /// its content.
     /// </summary>
     private byte* Splice(in JsonTarget target, int offset, int removed, int added)
     {

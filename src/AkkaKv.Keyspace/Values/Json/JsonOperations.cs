@@ -4,7 +4,9 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>The operations of JSON documents. They are saved as text (version 3), which every Redis 8 and Valkey can load; Redis 8.8 itself saves CBOR (version 4).</summary>
+/// <summary>
+/// The operations of JSON documents. They are saved as text (version 3), which every Redis 8 and Valkey can load; Redis 8.8 itself saves CBOR (version 4).
+/// </summary>
 internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", TextVersion), IStructureOperations
 {
     private const int TextAndIndexVersion = 2;
@@ -43,7 +45,9 @@ internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", Te
         var parser = _parser ??= new JsonParser();
         try
         {
-            var isRead = fields.Version == CborVersion ? parser.TryParseCbor(content, out var value, out var error) : parser.TryParse(content, out value, out error);
+            var isRead = fields.Version == CborVersion
+                ? parser.TryParseCbor(content, out var value, out var error)
+                : parser.TryParse(content, out value, out error);
             database.CreateJson(key, isRead ? value : throw new InvalidDataException(error));
         }
         finally
@@ -52,7 +56,8 @@ internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", Te
         }
     }
 
-    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => new JsonBlocks(heap, JsonRoot.Of(entry)).FreeSome(entry.ValueAddress, ref budget);
+    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) =>
+        new JsonBlocks(heap, JsonRoot.Of(entry)).FreeSome(entry.ValueAddress, ref budget);
 
     public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
     {

@@ -18,7 +18,8 @@ public sealed class JsonParser
     /// <param name="value">The value.</param>
     /// <param name="error">What is wrong and where, in Redis's words: <c>expected value at line 1 column 1</c>.</param>
     /// <param name="precision">What arrays of numbers are rounded to.</param>
-    public bool TryParse(ReadOnlySpan<byte> text, out JsonValue value, [NotNullWhen(false)] out string? error, FloatPrecision precision = FloatPrecision.AsWritten)
+    public bool TryParse(
+        ReadOnlySpan<byte> text, out JsonValue value, [NotNullWhen(false)] out string? error, FloatPrecision precision = FloatPrecision.AsWritten)
     {
         _builder.Abandon();
         error = new JsonTextReader(text, _builder, precision).Read();

@@ -3,11 +3,17 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>The header of a large array or object. Its rows follow: one cell for an element, two for a member's name and value. An object then has a linear-probing hash index of row numbers plus one. A removed member leaves a vacant row, so that the others keep their order and index slots.</summary>
+/// <summary>
+/// The header of a large array or object. Its rows follow: one cell for an element, two for a member's name and value. An object then has a linear-probing hash
+/// index of row numbers plus one. A removed member leaves a vacant row, so that the others keep their order and index slots.
+/// </summary>
 internal unsafe struct JsonTable
 {
-    /// <summary>Hashes member names. .NET seeds string hashes randomly in each process, so clients cannot choose names that collide. Only speed depends on it.</summary>
-    public static readonly KeyHasher NameHasher = new(((ulong)(uint)"json".GetHashCode(StringComparison.Ordinal) << 32) | (uint)"name".GetHashCode(StringComparison.Ordinal));
+    /// <summary>
+    /// Hashes member names. .NET seeds string hashes randomly in each process, so clients cannot choose names that collide. Only speed depends on it.
+    /// </summary>
+    public static readonly KeyHasher NameHasher = new(
+        ((ulong)(uint)"json".GetHashCode(StringComparison.Ordinal) << 32) | (uint)"name".GetHashCode(StringComparison.Ordinal));
 
     /// <summary>Elements or members.</summary>
     public int Count;

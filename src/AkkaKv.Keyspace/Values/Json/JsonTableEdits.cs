@@ -1,6 +1,8 @@
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>Inserts and removes rows of the table that a cell refers to. Removals return the <see cref="JsonValue.TextSize"/> that the table has lost.</summary>
+/// <summary>
+/// Inserts and removes rows of the table that a cell refers to. Removals return the <see cref="JsonValue.TextSize"/> that the table has lost.
+/// </summary>
 internal static unsafe class JsonTableEdits
 {
     public static void Insert(JsonBlocks blocks, byte* cell, int index, ReadOnlySpan<JsonValue> values)

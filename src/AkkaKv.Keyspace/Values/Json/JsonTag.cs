@@ -4,10 +4,10 @@ namespace AkkaKv.Keyspace.Values.Json;
 
 /// <summary>The binary form of a JSON value: one tag byte, then its content. It exists only in memory; files have Redis's forms.</summary>
 /// <remarks>
-/// A <i>packed</i> value is one run of bytes without addresses. A packed array holds its elements one after the other, and a packed object its names and values in turn.
-/// A stored container of more than <see cref="PackedMax"/> bytes is a <see cref="JsonTable"/> instead, which has a <i>cell</i> of <see cref="CellSize"/> bytes for each child.
-/// A cell holds a short packed value itself, or the address of a block with a longer one (a <i>box</i>), or the address of another table.
-/// So reading or changing one field touches at most <see cref="PackedMax"/> bytes, whatever the size of the document.
+/// A <i>packed</i> value is one run of bytes without addresses. A packed array holds its elements one after the other, and a packed object its names and values
+/// in turn. A stored container of more than <see cref="PackedMax"/> bytes is a <see cref="JsonTable"/> instead, which has a <i>cell</i> of
+/// <see cref="CellSize"/> bytes for each child. A cell holds a short packed value itself, or the address of a block with a longer one (a <i>box</i>), or the
+/// address of another table. So reading or changing one field touches at most <see cref="PackedMax"/> bytes, whatever the size of the document.
 /// </remarks>
 internal static unsafe class JsonTag
 {
@@ -42,7 +42,10 @@ internal static unsafe class JsonTag
     public const byte ArrayTable = 0xCB;
     public const byte ObjectTable = 0xCC;
 
-    /// <summary>Plus a scale of 0 to <see cref="DecimalScaleMax"/>: a 32-bit integer divided by that power of ten. Prices and coordinates would take more room as doubles than as text.</summary>
+    /// <summary>
+    /// Plus a scale of 0 to <see cref="DecimalScaleMax"/>: a 32-bit integer divided by that power of ten. Prices and coordinates would take more room as
+    /// doubles than as text.
+    /// </summary>
     public const byte Decimal = 0xD0;
     public const int DecimalScaleMax = 15;
 
@@ -107,7 +110,9 @@ internal static unsafe class JsonTag
     /// <summary>The content of a string.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ReadOnlySpan<byte> TextOf(byte* value) =>
-        *value <= ShortStringMax ? new ReadOnlySpan<byte>(value + 1, *value) : new ReadOnlySpan<byte>(value + HeadSizeOf(value), SizeOf(value) - HeadSizeOf(value));
+        *value <= ShortStringMax
+            ? new ReadOnlySpan<byte>(value + 1, *value)
+            : new ReadOnlySpan<byte>(value + HeadSizeOf(value), SizeOf(value) - HeadSizeOf(value));
 
     public static bool IsTable(byte* value) => *value is ArrayTable or ObjectTable;
 

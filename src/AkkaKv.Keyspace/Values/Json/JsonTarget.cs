@@ -60,7 +60,9 @@ internal unsafe ref struct JsonTarget
         return child;
     }
 
-    /// <summary>Adds to the length of each packed container around the value, and returns the value. The bytes in front of the value must be in place.</summary>
+    /// <summary>
+    /// Adds to the length of each packed container around the value, and returns the value. The bytes in front of the value must be in place.
+    /// </summary>
     /// <param name="outer">Where <see cref="Outer"/> is now.</param>
     /// <param name="growth">Bytes that the value has gained.</param>
     public readonly byte* AdjustContainers(byte* outer, int growth)

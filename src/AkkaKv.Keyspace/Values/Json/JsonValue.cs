@@ -3,7 +3,10 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>A view of a JSON value. One from a document is valid until the next change to its database, and one from a <see cref="JsonParser"/> until the parser is reset. <c>default</c> means no value, on which only <see cref="Exists"/> may be read.</summary>
+/// <summary>
+/// A view of a JSON value. One from a document is valid until the next change to its database, and one from a <see cref="JsonParser"/> until the parser is
+/// reset. <c>default</c> means no value, on which only <see cref="Exists"/> may be read.
+/// </summary>
 public readonly unsafe struct JsonValue
 {
     private readonly byte* _at;

@@ -16,7 +16,8 @@ public readonly ref struct JsonFormat(ReadOnlySpan<byte> indent, ReadOnlySpan<by
 }
 
 /// <summary>
-/// Writes JSON text without allocating: whole values, and arrays and objects around them. Reset it after each command: until then it holds the memory of a long text.
+/// Writes JSON text without allocating: whole values, and arrays and objects around them. Reset it after each command: until then it holds the memory of a long
+/// text.
 /// </summary>
 public sealed unsafe class JsonWriter
 {
@@ -33,7 +34,9 @@ public sealed unsafe class JsonWriter
     /// <summary>Bytes that this text may have, at most <see cref="LengthMax"/>. Set it before writing; <see cref="Reset"/> lifts it.</summary>
     public int LengthLimit { get; set; } = LengthMax;
 
-    /// <summary>Whether the text would be longer than <see cref="LengthLimit"/>. The writer has stopped then, and <see cref="Written"/> is incomplete.</summary>
+    /// <summary>
+    /// Whether the text would be longer than <see cref="LengthLimit"/>. The writer has stopped then, and <see cref="Written"/> is incomplete.
+    /// </summary>
     public bool IsTooLong { get; private set; }
 
     /// <summary>Begins another text, and frees the memory of a long one.</summary>

@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>An append-only byte buffer for the duration of one command. Small contents use a pinned array. Larger ones use native memory until <see cref="Reset"/>, so that large documents cause no garbage collections.</summary>
+/// <summary>
+/// An append-only byte buffer for the duration of one command. Small contents use a pinned array. Larger ones use native memory until <see cref="Reset"/>, so
+/// that large documents cause no garbage collections.
+/// </summary>
 internal sealed unsafe class ScratchBuffer
 {
     private const int PinnedSize = 16 * 1024;

@@ -5,8 +5,8 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.Lists;
 
 /// <summary>
-/// Changes the chain of nodes of a large list. Pushing and popping at an end touch the end's node alone, and move its entries only when the room there is used up while
-/// half of the node is free.
+/// Changes the chain of nodes of a large list. Pushing and popping at an end touch the end's node alone, and move its entries only when the room there is used
+/// up while half of the node is free.
 /// </summary>
 internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, ListNodeLimit limit)
 {

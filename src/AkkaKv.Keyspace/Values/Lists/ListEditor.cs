@@ -2,7 +2,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>Edits a list. A small list is one listpack; a larger one is permanently a chain of nodes, sized by <see cref="EncodingLimits.ListMaxListpackSize"/>. Arguments must not point into the list itself. The caller must remove a list that has become empty.</summary>
+/// <summary>
+/// Edits a list. A small list is one listpack; a larger one is permanently a chain of nodes, sized by <see cref="EncodingLimits.ListMaxListpackSize"/>.
+/// Arguments must not point into the list itself. The caller must remove a list that has become empty.
+/// </summary>
 public readonly unsafe ref struct ListEditor
 {
     // Up to this many bytes, moving all entries for a push at the front is a better trade than a node's memory overhead.

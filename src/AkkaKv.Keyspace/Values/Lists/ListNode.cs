@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>A block of consecutive elements of a large list, as listpack entries with free room on both sides, so that pushing and popping at either end moves nothing. Offsets count from the block's start.</summary>
+/// <summary>
+/// A block of consecutive elements of a large list, as listpack entries with free room on both sides, so that pushing and popping at either end moves nothing.
+/// Offsets count from the block's start.
+/// </summary>
 internal readonly unsafe struct ListNode
 {
     /// <summary>Bytes before the room for entries.</summary>
@@ -135,8 +138,8 @@ internal readonly unsafe struct ListNode
     }
 
     /// <summary>
-    /// Writes an element of that encoded size before the entry or end at <paramref name="at"/> and returns where it stands; there is room for it at one side. The
-    /// shorter side moves if both have room.
+    /// Writes an element of that encoded size before the entry or end at <paramref name="at"/> and returns where it stands; there is room for it at one side.
+    /// The shorter side moves if both have room.
     /// </summary>
     public int Insert(int at, Element element, int size)
     {
@@ -200,7 +203,8 @@ internal readonly unsafe struct ListNode
     }
 
     /// <summary>
-    /// Removes entries that hold <paramref name="element"/> until <paramref name="budget"/>, the most to remove, is used up; looks from the end if so wished. Returns how many.
+    /// Removes entries that hold <paramref name="element"/> until <paramref name="budget"/>, the most to remove, is used up; looks from the end if so wished.
+    /// Returns how many.
     /// </summary>
     public int RemoveEqual(Element element, bool fromEnd, ref long budget)
     {

@@ -2,7 +2,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>Enumerates a list as the quicklist nodes of an RDB file: runs of listpack entries, or a single long element (a plain node). Our own nodes are used as they are unless they contain a long element.</summary>
+/// <summary>
+/// Enumerates a list as the quicklist nodes of an RDB file: runs of listpack entries, or a single long element (a plain node). Our own nodes are used as they
+/// are unless they contain a long element.
+/// </summary>
 /// <param name="list">The list.</param>
 /// <param name="plainLength">Elements of at least this many bytes become plain nodes; see <see cref="EncodingLimits.ListPlainLength"/>.</param>
 public ref struct QuicklistNodes(ListView list, long plainLength)

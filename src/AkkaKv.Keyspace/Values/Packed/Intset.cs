@@ -7,7 +7,10 @@ namespace AkkaKv.Keyspace.Values.Packed;
 /// A sorted row of different integers in Redis's own byte format: the header (<see cref="IntsetHead"/>), then the integers, little-endian, all of one width.
 /// The width is the smallest that the integers ever needed: it grows with the first integer that does not fit, and never shrinks.
 /// </summary>
-/// <remarks>Pure functions over bytes. A modifying method uses the buffer after the set as spare room and returns the set's new length. Only <see cref="Validate"/> accepts untrusted bytes.</remarks>
+/// <remarks>
+/// Pure functions over bytes. A modifying method uses the buffer after the set as spare room and returns the set's new length. Only <see cref="Validate"/>
+/// accepts untrusted bytes.
+/// </remarks>
 internal static class Intset
 {
     /// <summary>The length of a set without integers.</summary>
@@ -119,7 +122,10 @@ internal static class Intset
         return Size(width, count - 1);
     }
 
-    /// <summary>Whether untrusted bytes are a valid intset. The shallow check only ensures that reads stay in bounds; <paramref name="deep"/> also checks the order. An empty set is invalid, because no key can hold one.</summary>
+    /// <summary>
+    /// Whether untrusted bytes are a valid intset. The shallow check only ensures that reads stay in bounds; <paramref name="deep"/> also checks the order. An
+    /// empty set is invalid, because no key can hold one.
+    /// </summary>
     public static bool Validate(ReadOnlySpan<byte> bytes, bool deep)
     {
         if (bytes.Length < EmptySize)

@@ -5,7 +5,11 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.Packed;
 
-/// <summary>A sequence of elements in Redis's listpack format, byte for byte: total size (32 bits) and entry count (16 bits; 65535 means unknown), little-endian, then the entries (<see cref="ListpackEntry"/>) and 0xFF. An entry is identified by its offset, which is valid until something before it changes. Methods trust the bytes, so untrusted input must pass <see cref="Validate"/> first.</summary>
+/// <summary>
+/// A sequence of elements in Redis's listpack format, byte for byte: total size (32 bits) and entry count (16 bits; 65535 means unknown), little-endian, then
+/// the entries (<see cref="ListpackEntry"/>) and 0xFF. An entry is identified by its offset, which is valid until something before it changes. Methods trust
+/// the bytes, so untrusted input must pass <see cref="Validate"/> first.
+/// </summary>
 internal static class Listpack
 {
     /// <summary>Size of an empty listpack.</summary>
@@ -166,7 +170,8 @@ internal static class Listpack
     public static int EncodedSize(long integer) => ListpackEntry.Size(integer);
 
     /// <summary>
-    /// Inserts an element before the entry or end at an offset and returns the new total size. The buffer has room for <see cref="EncodedSize(ReadOnlySpan{byte})"/> more bytes.
+    /// Inserts an element before the entry or end at an offset and returns the new total size. The buffer has room for
+    /// <see cref="EncodedSize(ReadOnlySpan{byte})"/> more bytes.
     /// </summary>
     public static int Insert(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Insert(buffer, at, Element.Canonical(element));
 

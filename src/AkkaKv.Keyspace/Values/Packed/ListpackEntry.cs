@@ -111,7 +111,9 @@ internal static class ListpackEntry
             return Text(ref Unsafe.Add(ref data, 1), (first & 0xF) << 8 | data);
         }
 
-        return first == LongText ? Text(ref Unsafe.Add(ref data, sizeof(int)), Unsafe.ReadUnaligned<int>(ref data)) : new Element(ReadWideInteger(first, ref data));
+        return first == LongText
+            ? Text(ref Unsafe.Add(ref data, sizeof(int)), Unsafe.ReadUnaligned<int>(ref data))
+            : new Element(ReadWideInteger(first, ref data));
     }
 
     /// <summary>

@@ -1,6 +1,9 @@
 namespace AkkaKv.Keyspace.Values.Packed;
 
-/// <summary>Edits the listpack that is a key's value, resizing it as needed. Elements must not point into the value, whose block may move. The caller has already called BeginChange.</summary>
+/// <summary>
+/// Edits the listpack that is a key's value, resizing it as needed. Elements must not point into the value, whose block may move. The caller has already called
+/// BeginChange.
+/// </summary>
 internal readonly ref struct PackedEditor(ValueLocation location)
 {
     /// <summary>The listpack as it is now.</summary>

@@ -5,7 +5,8 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.Sets;
 
 /// <summary>
-/// A set not yet stored under a key, in the memory of its database: the result of an operation on sets, which may be stored when it is complete. The creator disposes it.
+/// A set not yet stored under a key, in the memory of its database: the result of an operation on sets, which may be stored when it is complete. The creator
+/// disposes it.
 /// </summary>
 public unsafe ref struct SetBuilder
 {

@@ -3,7 +3,11 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Sets;
 
-/// <summary>Edits a set. It is an intset until it exceeds <see cref="EncodingLimits.SetMaxIntsetEntries"/> or gets a non-integer member. In the second case it is a listpack up to <see cref="EncodingLimits.SetMaxListpackEntries"/> members of <see cref="EncodingLimits.SetMaxListpackValue"/> bytes, as in Redis 8. Beyond these limits it is permanently a table. The caller must remove a set that has become empty.</summary>
+/// <summary>
+/// Edits a set. It is an intset until it exceeds <see cref="EncodingLimits.SetMaxIntsetEntries"/> or gets a non-integer member. In the second case it is a
+/// listpack up to <see cref="EncodingLimits.SetMaxListpackEntries"/> members of <see cref="EncodingLimits.SetMaxListpackValue"/> bytes, as in Redis 8. Beyond
+/// these limits it is permanently a table. The caller must remove a set that has become empty.
+/// </summary>
 public readonly unsafe ref struct SetEditor
 {
     // Whatever set-max-listpack-entries says, a listpack stays below the 65,535 entries that its header can count.
@@ -110,7 +114,9 @@ public readonly unsafe ref struct SetEditor
         return Remove(member.AsBytes(scratch));
     }
 
-    /// <summary>Makes room for this many members that are not all integers, in a set that is empty yet: one that will be large is a table from the start.</summary>
+    /// <summary>
+    /// Makes room for this many members that are not all integers, in a set that is empty yet: one that will be large is a table from the start.
+    /// </summary>
     public void Reserve(long count)
     {
         if (View.Count > 0)

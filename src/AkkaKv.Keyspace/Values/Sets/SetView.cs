@@ -5,8 +5,8 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.Sets;
 
 /// <summary>
-/// A set for reading without a copy: integers in ascending order, a listpack of members in the order in which they were added, or a table of members. Valid until the next change
-/// to its database.
+/// A set for reading without a copy: integers in ascending order, a listpack of members in the order in which they were added, or a table of members. Valid
+/// until the next change to its database.
 /// </summary>
 public readonly unsafe ref struct SetView
 {
@@ -104,8 +104,8 @@ public readonly unsafe ref struct SetView
     }
 
     /// <summary>
-    /// Visits a few members and returns the cursor to continue with; starts with 0, and is finished when it returns 0. Every member that is there from start to end is
-    /// visited at least once, whatever happens between the calls. A compact set is visited at once.
+    /// Visits a few members and returns the cursor to continue with; starts with 0, and is finished when it returns 0. Every member that is there from start to
+    /// end is visited at least once, whatever happens between the calls. A compact set is visited at once.
     /// </summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, SetMemberVisitor<TState> visit)
     {

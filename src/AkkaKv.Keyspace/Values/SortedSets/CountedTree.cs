@@ -8,7 +8,10 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// The elements of a large sorted set in order: a B+ tree whose branches count what is below them, so that an element by rank and the rank of
 /// an element cost O(log n) like everything else. It holds addresses of the elements' blocks and does not own them.
 /// </summary>
-/// <remarks>A change splits or refills each node before descending into it, so it never goes back up and nodes need no parent pointers. Elements added in order fill the nodes completely; in random order, to about four fifths.</remarks>
+/// <remarks>
+/// A change splits or refills each node before descending into it, so it never goes back up and nodes need no parent pointers. Elements added in order fill the
+/// nodes completely; in random order, to about four fifths.
+/// </remarks>
 internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
 {
     // 32 to the 12th power is far more than any memory holds.

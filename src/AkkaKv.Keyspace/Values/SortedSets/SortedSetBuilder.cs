@@ -4,8 +4,8 @@ using AkkaKv.Keyspace.Table;
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
 /// <summary>
-/// A sorted set not yet stored under a key, in the memory of its database: the result of a command, which may be stored when it is complete. Until then it is a large one
-/// whatever its size, as in Redis: a compact one could not hold the score -0. The creator disposes it.
+/// A sorted set not yet stored under a key, in the memory of its database: the result of a command, which may be stored when it is complete. Until then it is a
+/// large one whatever its size, as in Redis: a compact one could not hold the score -0. The creator disposes it.
 /// </summary>
 public readonly unsafe ref struct SortedSetBuilder
 {
@@ -14,7 +14,8 @@ public readonly unsafe ref struct SortedSetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // A stand-in for a database's table: the editor stores the block's new address here when it moves it. Cleared once the value is stored, which all copies of this struct see.
+    // A stand-in for a database's table: the editor stores the block's new address here when it moves it. Cleared once the value is stored, which all copies of
+    // this struct see.
     private readonly Bucket* _bucket;
     private readonly byte _bucketClass;
 

@@ -149,8 +149,8 @@ public readonly unsafe ref struct SortedSetEditor
     }
 
     /// <summary>
-    /// Makes a large sorted set that is within the limits a compact one, as Redis does when it has loaded or computed one. Members must have been added by the caller alone, and recently:
-    /// no snapshot may walk it.
+    /// Makes a large sorted set that is within the limits a compact one, as Redis does when it has loaded or computed one. Members must have been added by the
+    /// caller alone, and recently: no snapshot may walk it.
     /// </summary>
     public void PackIfSmall()
     {

@@ -5,8 +5,8 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
 /// <summary>
-/// A sorted set for reading: elements by member, by rank, in ranges. Ranks count from 0, the lowest score first, equal scores by member as bytes. Valid until the
-/// next change to its database.
+/// A sorted set for reading: elements by member, by rank, in ranges. Ranks count from 0, the lowest score first, equal scores by member as bytes. Valid until
+/// the next change to its database.
 /// </summary>
 public readonly unsafe ref struct SortedSetView
 {
@@ -110,7 +110,10 @@ public readonly unsafe ref struct SortedSetView
         return new RankRange(first, behind - first);
     }
 
-    /// <summary>The elements whose member is in a range. The result is well defined only if all scores are equal. Otherwise it matches Redis for compact sorted sets: find the first match from below (from above if <paramref name="downwards"/>), and continue while in range.</summary>
+    /// <summary>
+    /// The elements whose member is in a range. The result is well defined only if all scores are equal. Otherwise it matches Redis for compact sorted sets:
+    /// find the first match from below (from above if <paramref name="downwards"/>), and continue while in range.
+    /// </summary>
     public RankRange InRange(MemberRange range, bool downwards = false)
     {
         if (range.IsEmpty)
@@ -129,7 +132,9 @@ public readonly unsafe ref struct SortedSetView
         return new RankRange(first, Math.Max(behind - first, 0));
     }
 
-    /// <summary>Visits the elements of one bucket, or all of a compact sorted set, and returns the cursor to continue with; as <see cref="Database.Scan"/>.</summary>
+    /// <summary>
+    /// Visits the elements of one bucket, or all of a compact sorted set, and returns the cursor to continue with; as <see cref="Database.Scan"/>.
+    /// </summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, SortedSetVisitor<TState> visit)
     {
         if (!_isLarge)

@@ -3,7 +3,9 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// <summary>A boundary between two elements of a tree. The elements before it form a prefix of the tree's order.</summary>
 internal unsafe interface ITreeBound
 {
-    /// <summary>Whether the bound follows all elements below a score and none above it, so that only those with that very score need <see cref="Follows"/>.</summary>
+    /// <summary>
+    /// Whether the bound follows all elements below a score and none above it, so that only those with that very score need <see cref="Follows"/>.
+    /// </summary>
     bool TryGetScore(out double boundScore);
 
     /// <summary>Whether an element is before the bound.</summary>

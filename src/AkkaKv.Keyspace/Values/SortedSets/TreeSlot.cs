@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>An element in a leaf of the tree: its score, and the address of the block that holds its member. The score is stored here so that most comparisons need not touch the block.</summary>
+/// <summary>
+/// An element in a leaf of the tree: its score, and the address of the block that holds its member. The score is stored here so that most comparisons need not
+/// touch the block.
+/// </summary>
 [StructLayout(LayoutKind.Sequential, Pack = 2)]
 internal unsafe struct TreeSlot
 {

@@ -4,7 +4,9 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>The state of a consumer group, as the value of an element whose key is the group's name. The element does not move while the group is there.</summary>
+/// <summary>
+/// The state of a consumer group, as the value of an element whose key is the group's name. The element does not move while the group is there.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GroupState
 {
@@ -136,7 +138,9 @@ internal unsafe struct GroupState
     }
 }
 
-/// <summary>The state of a consumer, as the value of an element whose key is the consumer's name. The element does not move while the consumer is there.</summary>
+/// <summary>
+/// The state of a consumer, as the value of an element whose key is the consumer's name. The element does not move while the consumer is there.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ConsumerState
 {

@@ -12,7 +12,10 @@ internal unsafe struct IdTreeRoot
     public long Count;
 }
 
-/// <summary>A B+ tree in native memory from stream ids to addresses. It indexes a stream's nodes and the pending entries of groups and consumers. Ascending ids fill the nodes completely; an underfull node is merged with a sibling. The tree does not own the addressed memory.</summary>
+/// <summary>
+/// A B+ tree in native memory from stream ids to addresses. It indexes a stream's nodes and the pending entries of groups and consumers. Ascending ids fill the
+/// nodes completely; an underfull node is merged with a sibling. The tree does not own the addressed memory.
+/// </summary>
 /// <param name="root">The tree's state.</param>
 /// <param name="heap">The heap that holds its nodes; may be null for one that is only read.</param>
 internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)

@@ -17,7 +17,9 @@ internal unsafe struct ProducerState
     /// <summary>The element of the id that was recorded last.</summary>
     public byte* Newest;
 
-    /// <summary>The oldest id's time at the last expiry check, and a serial number. Evicting an id does not update it, so that XADD need not reorder producers.</summary>
+    /// <summary>
+    /// The oldest id's time at the last expiry check, and a serial number. Evicting an id does not update it, so that XADD need not reorder producers.
+    /// </summary>
     public StreamId ExpiryKey;
 
     public static ProducerState* Of(EntryBlock element) => (ProducerState*)element.ValueAddress;

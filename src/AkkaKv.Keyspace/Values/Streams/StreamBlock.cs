@@ -4,7 +4,9 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>The native block of a stream's node: its size class and snapshot marks, then the node's listpack (see <see cref="StreamNode"/>), then room.</summary>
+/// <summary>
+/// The native block of a stream's node: its size class and snapshot marks, then the node's listpack (see <see cref="StreamNode"/>), then room.
+/// </summary>
 internal readonly unsafe struct StreamBlock(byte* block)
 {
     private const int HeadSize = 8;

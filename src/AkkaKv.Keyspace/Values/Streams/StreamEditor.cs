@@ -194,7 +194,10 @@ public readonly unsafe ref struct StreamEditor
         Root->MaxDeletedId = maxDeletedId ?? Root->MaxDeletedId;
     }
 
-    /// <summary>Appends a whole node from a file: a validated listpack whose live ids are above all existing ones. Afterwards call <see cref="SetState"/> with the file's metadata.</summary>
+    /// <summary>
+    /// Appends a whole node from a file: a validated listpack whose live ids are above all existing ones. Afterwards call <see cref="SetState"/> with the
+    /// file's metadata.
+    /// </summary>
     /// <param name="masterId">The id to which the ids in the node are relative.</param>
     /// <param name="pack">The node.</param>
     /// <param name="count">Entries of it that are not deleted.</param>
@@ -325,7 +328,10 @@ public readonly unsafe ref struct StreamEditor
         }
     }
 
-    /// <summary>Keeps the nodes in order before adding an id above all live ones. A trim can leave nodes with only deleted entries, and XSETID can set the last id below those. No live id is below its node's id, so every node from this id on has only deleted entries.</summary>
+    /// <summary>
+    /// Keeps the nodes in order before adding an id above all live ones. A trim can leave nodes with only deleted entries, and XSETID can set the last id below
+    /// those. No live id is below its node's id, so every node from this id on has only deleted entries.
+    /// </summary>
     private void RemoveEmptyNodesFrom(StreamId id)
     {
         while (Nodes.Last is { Exists: true } last && last.Id >= id)

@@ -2,7 +2,9 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>A consumer group of a stream, viewed without copying; valid until the group is destroyed or the stream's key changes. <c>default</c> stands for none.</summary>
+/// <summary>
+/// A consumer group of a stream, viewed without copying; valid until the group is destroyed or the stream's key changes. <c>default</c> stands for none.
+/// </summary>
 public readonly unsafe struct StreamGroup
 {
     /// <summary>The value of <see cref="EntriesRead"/> when the count is unknown.</summary>
@@ -109,7 +111,9 @@ public readonly unsafe struct StreamConsumer
     public bool Is(StreamConsumer other) => Element.Address == other.Element.Address;
 }
 
-/// <summary>A delivery that was not acknowledged, viewed without copying; valid until another one is added or removed. <c>default</c> stands for none.</summary>
+/// <summary>
+/// A delivery that was not acknowledged, viewed without copying; valid until another one is added or removed. <c>default</c> stands for none.
+/// </summary>
 public readonly unsafe struct PendingEntry
 {
     private readonly IdTreeCursor _position;

@@ -3,8 +3,8 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>
-/// A node of a stream: up to some hundred entries in one listpack, in Redis's format. It begins with the master entry, whose fields entries with the same fields need not
-/// repeat, and to whose id theirs are relative:
+/// A node of a stream: up to some hundred entries in one listpack, in Redis's format. It begins with the master entry, whose fields entries with the same
+/// fields need not repeat, and to whose id theirs are relative:
 /// <code>
 /// count, deleted, number of fields, field…, 0
 /// flags, milliseconds, sequence, number of fields, field, value…, number of elements before this one
@@ -122,7 +122,10 @@ internal readonly ref struct StreamNode
         }
     }
 
-    /// <summary>A copy without the deleted entries, whose ids are relative to another id. After XSETID, Redis can write a node with entries below its own id, which no search would find.</summary>
+    /// <summary>
+    /// A copy without the deleted entries, whose ids are relative to another id. After XSETID, Redis can write a node with entries below its own id, which no
+    /// search would find.
+    /// </summary>
     public ReadOnlySpan<byte> Rebased(StreamId masterId)
     {
         var buffer = new byte[Pack.Length + (2L * (Count + 1) * ListpackEntry.MaxIntegerSize)];

@@ -24,7 +24,9 @@ public readonly unsafe ref struct StreamProducerEditor
 
     private IdTree ByExpiry => new(&Root->ByExpiry, Heap);
 
-    /// <summary>Sets the limits; both 0 if the server's settings shall apply. A change drops all ids, as in Redis. False if the stream had these limits.</summary>
+    /// <summary>
+    /// Sets the limits; both 0 if the server's settings shall apply. A change drops all ids, as in Redis. False if the stream had these limits.
+    /// </summary>
     public bool SetLimits(int durationSeconds, int maxSize)
     {
         if (Root != null && Root->DurationSeconds == durationSeconds && Root->MaxSize == maxSize)
@@ -65,7 +67,9 @@ public readonly unsafe ref struct StreamProducerEditor
         Root->Duplicates = duplicates;
     }
 
-    /// <summary>Records an id as its producer's newest, in place of an earlier record of it, and evicts the oldest if there are too many. The stream must have limits.</summary>
+    /// <summary>
+    /// Records an id as its producer's newest, in place of an earlier record of it, and evicts the oldest if there are too many. The stream must have limits.
+    /// </summary>
     public void Record(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name, StreamId entryId)
     {
         Debug.Assert(Root != null && Root->MaxSize > 0);

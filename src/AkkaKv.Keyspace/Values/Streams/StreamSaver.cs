@@ -5,8 +5,8 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>
-/// Writes streams in Redis's forms: nodes as they are, the state, then each group with what is pending, and its consumers. Type 26 adds the consumers' active times and, at the
-/// end, the producers; type 27 also adds each group's nacked entries.
+/// Writes streams in Redis's forms: nodes as they are, the state, then each group with what is pending, and its consumers. Type 26 adds the consumers' active
+/// times and, at the end, the producers; type 27 also adds each group's nacked entries.
 /// </summary>
 internal static class StreamSaver
 {

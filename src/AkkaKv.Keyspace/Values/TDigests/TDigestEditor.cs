@@ -3,7 +3,11 @@ using AkkaKv.Keyspace.Values.Sketches;
 namespace AkkaKv.Keyspace.Values.TDigests;
 
 /// <summary>Changes a t-digest.</summary>
-/// <remarks>Redis buffers new values and compresses them on each read or save, so its content depends on reads, and its files cannot hold the buffer. Here every write ends compressed, as if Redis were read after it. Reads and saves then change and sort nothing, and a saved digest is the whole state. The price is one pass over the centroids per write command.</remarks>
+/// <remarks>
+/// Redis buffers new values and compresses them on each read or save, so its content depends on reads, and its files cannot hold the buffer. Here every write
+/// ends compressed, as if Redis were read after it. Reads and saves then change and sort nothing, and a saved digest is the whole state. The price is one pass
+/// over the centroids per write command.
+/// </remarks>
 public readonly ref struct TDigestEditor
 {
     private readonly ValueLocation _location;

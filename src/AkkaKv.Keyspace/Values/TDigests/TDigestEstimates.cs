@@ -1,6 +1,9 @@
 namespace AkkaKv.Keyspace.Values.TDigests;
 
-/// <summary>Estimates from a t-digest; NaN if it has no observations. As in Redis, ranks and values are interpolated between the means of neighbouring centroids, except that single-observation centroids, the minimum and the maximum are exact.</summary>
+/// <summary>
+/// Estimates from a t-digest; NaN if it has no observations. As in Redis, ranks and values are interpolated between the means of neighbouring centroids, except
+/// that single-observation centroids, the minimum and the maximum are exact.
+/// </summary>
 public static class TDigestEstimates
 {
     /// <summary>The value below which this fraction of the observations lies, from 0 to 1.</summary>
@@ -49,7 +52,9 @@ public static class TDigestEstimates
         }
 
         var value = ((left.Mean * toRight) + (right.Mean * fromLeft)) / (toRight + fromLeft);
-        return double.IsFinite(value) ? Math.Clamp(value, left.Mean, right.Mean) : CentroidMerge.Between(left.Mean, right.Mean, fromLeft / (toRight + fromLeft));
+        return double.IsFinite(value)
+            ? Math.Clamp(value, left.Mean, right.Mean)
+            : CentroidMerge.Between(left.Mean, right.Mean, fromLeft / (toRight + fromLeft));
     }
 
     /// <summary>The fraction of the observations that are less than a value, with half of those that equal it.</summary>

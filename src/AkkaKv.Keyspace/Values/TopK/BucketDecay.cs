@@ -2,8 +2,14 @@ using AkkaKv.Keyspace.Values.Sketches;
 
 namespace AkkaKv.Keyspace.Values.TopK;
 
-/// <summary>Decays the buckets held by other items during one addition. Each unit of the increment is a try that lowers the bucket's count by one, with probability decay^count.</summary>
-/// <remarks>The random numbers derive from the item and the list's addition counter, which is saved with the value. So the command can be replicated as it is: a replica draws the same numbers, wherever its snapshot began. The counter advances even when no bucket changes, so a repeated try gets a new number.</remarks>
+/// <summary>
+/// Decays the buckets held by other items during one addition. Each unit of the increment is a try that lowers the bucket's count by one, with probability
+/// decay^count.
+/// </summary>
+/// <remarks>
+/// The random numbers derive from the item and the list's addition counter, which is saved with the value. So the command can be replicated as it is: a replica
+/// draws the same numbers, wherever its snapshot began. The counter advances even when no bucket changes, so a repeated try gets a new number.
+/// </remarks>
 internal struct BucketDecay(double decay, uint additions, uint fingerprint)
 {
     // Further decrements take their expected number of tries, which bounds the time of a large increment. The spread of a long sum is small.
@@ -43,7 +49,9 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
         return ApplyExpected(ref count, tries);
     }
 
-    /// <summary>The number of tries up to the first success, from the geometric distribution; infinite if it is clearly above <paramref name="available"/>.</summary>
+    /// <summary>
+    /// The number of tries up to the first success, from the geometric distribution; infinite if it is clearly above <paramref name="available"/>.
+    /// </summary>
     private double DrawTries(double probability, uint available)
     {
         var uniform = NextUniform();

@@ -15,7 +15,9 @@ internal unsafe interface IStructureOperations
     /// </summary>
     bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget);
 
-    /// <summary>Gives <paramref name="copy"/>, whose root is a bytewise copy of <paramref name="entry"/>'s, blocks of its own in <paramref name="heap"/>.</summary>
+    /// <summary>
+    /// Gives <paramref name="copy"/>, whose root is a bytewise copy of <paramref name="entry"/>'s, blocks of its own in <paramref name="heap"/>.
+    /// </summary>
     void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher);
 
     /// <summary>Bytes of native memory that the structure takes beside its root.</summary>
@@ -24,6 +26,8 @@ internal unsafe interface IStructureOperations
     /// <summary>The hash table of the structure's elements; null if it has none.</summary>
     TableRoot* TableOf(EntryBlock entry);
 
-    /// <summary>The table of the elements that <see cref="MemoryCompaction"/> may move to defragment memory; null if the blocks must stay where they are.</summary>
+    /// <summary>
+    /// The table of the elements that <see cref="MemoryCompaction"/> may move to defragment memory; null if the blocks must stay where they are.
+    /// </summary>
     TableRoot* MovableElementsOf(EntryBlock entry);
 }

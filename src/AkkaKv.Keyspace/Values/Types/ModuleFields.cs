@@ -43,7 +43,9 @@ internal readonly struct ModuleFieldWriter(IValueOutput output)
     }
 }
 
-/// <summary>The fields of one value as a file has them, to be taken in order. Taking a field that is not next throws <see cref="InvalidDataException"/>.</summary>
+/// <summary>
+/// The fields of one value as a file has them, to be taken in order. Taking a field that is not next throws <see cref="InvalidDataException"/>.
+/// </summary>
 /// <remarks>A vector set has millions of fields, so they are packed into chunks: the kind, the bits or the length at seven bits a byte, and the text.</remarks>
 /// <param name="version">The version that the file names.</param>
 internal sealed class ModuleFields(int version)

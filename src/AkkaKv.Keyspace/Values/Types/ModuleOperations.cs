@@ -35,7 +35,9 @@ internal abstract class ModuleOperations(string moduleName, int version) : TypeO
 
     public override bool CountsAsLazyFree(Database database, Entry entry) => false;
 
-    /// <summary>Digests only the state that is equal on a Redis master and its replica. A type whose commands Redis replicates inexactly omits the rest.</summary>
+    /// <summary>
+    /// Digests only the state that is equal on a Redis master and its replica. A type whose commands Redis replicates inexactly omits the rest.
+    /// </summary>
     internal virtual void DigestReplicated(Entry entry, ref ValueDigest digest) => Digest(entry, ref digest);
 
     internal override bool IsExpanded(Entry entry) => false;

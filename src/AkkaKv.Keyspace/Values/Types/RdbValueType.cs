@@ -35,7 +35,9 @@ internal static class RdbValueType
     /// <summary>Redis 8.8: a stream with nacked entries.</summary>
     public const byte StreamListpacks5 = 27;
 
-    /// <summary>A Valkey 9 hash with expiring fields. Valkey's files use type 22, which is <see cref="HashMetadataOld"/> in Redis's; this number is internal only.</summary>
+    /// <summary>
+    /// A Valkey 9 hash with expiring fields. Valkey's files use type 22, which is <see cref="HashMetadataOld"/> in Redis's; this number is internal only.
+    /// </summary>
     public const byte ValkeyHash = 240;
 
     private static readonly string[] Names =

@@ -1,8 +1,8 @@
 namespace AkkaKv.Keyspace.Values.Types;
 
 /// <summary>
-/// Everything that the server does with a value without knowing its type. There is one stateless instance per <see cref="DataType"/>, in <see cref="ValueTypes"/>.
-/// No operation has a default, so a type that lacks one does not compile.
+/// Everything that the server does with a value without knowing its type. There is one stateless instance per <see cref="DataType"/>, in
+/// <see cref="ValueTypes"/>. No operation has a default, so a type that lacks one does not compile.
 /// </summary>
 /// <remarks>
 /// A value that lies in its key's block is freed, measured, copied and defragmented as bytes. A type whose values have further blocks also implements
@@ -20,7 +20,9 @@ public abstract class TypeOperations
     /// <summary>The name that TYPE answers and SCAN … TYPE takes.</summary>
     public abstract ReadOnlySpan<byte> Name { get; }
 
-    /// <summary>Whether Redis's COPY takes values of this type. If not, a Redis that replicates this server or loads its append-only file would skip the command.</summary>
+    /// <summary>
+    /// Whether Redis's COPY takes values of this type. If not, a Redis that replicates this server or loads its append-only file would skip the command.
+    /// </summary>
     public virtual bool IsCopiedByRedis => true;
 
     /// <summary>The number that Redis has for the type in memory; a value's digest begins with it.</summary>

@@ -19,7 +19,10 @@ public interface IMatchCollector
     void Add(VectorElement element, float distance, long rank);
 }
 
-/// <summary>An incremental search of a vector set. It holds no addresses, so the set may change or move between steps. An exact search visits every element that stays unchanged.</summary>
+/// <summary>
+/// An incremental search of a vector set. It holds no addresses, so the set may change or move between steps. An exact search visits every element that stays
+/// unchanged.
+/// </summary>
 public sealed unsafe class IncrementalVectorSearch : INodeLabels
 {
     // The query in the form of a node.

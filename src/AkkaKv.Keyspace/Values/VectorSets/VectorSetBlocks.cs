@@ -4,7 +4,9 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>Takes and frees the blocks of a vector set. The caller keeps <see cref="VectorSetRoot.Bytes"/>. The struct is a stateless handle to a root.</summary>
+/// <summary>
+/// Takes and frees the blocks of a vector set. The caller keeps <see cref="VectorSetRoot.Bytes"/>. The struct is a stateless handle to a root.
+/// </summary>
 internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap heap)
 {
     public GraphEditor Graph => new(&root->Graph, heap);

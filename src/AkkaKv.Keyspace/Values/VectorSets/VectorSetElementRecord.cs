@@ -102,7 +102,8 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
     private readonly record struct RecordHead(
-        byte Version, Quantization Quantization, byte Level, int Dimensions, int ProjectedFrom, int M, int Id, ushort BaseRoom, ushort UpperRoom, VectorScale Scale);
+        byte Version, Quantization Quantization, byte Level, int Dimensions, int ProjectedFrom, int M, int Id, ushort BaseRoom, ushort UpperRoom,
+        VectorScale Scale);
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
     private readonly record struct RecordLink(byte Layer, int Id);

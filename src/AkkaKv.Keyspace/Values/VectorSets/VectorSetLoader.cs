@@ -5,7 +5,9 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>Loads what <see cref="VectorSetSaver"/> describes, with its graph. Nothing is linked before all nodes are there, since links also name later nodes.</summary>
+/// <summary>
+/// Loads what <see cref="VectorSetSaver"/> describes, with its graph. Nothing is linked before all nodes are there, since links also name later nodes.
+/// </summary>
 internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks blocks, ModuleFields fields)
 {
     // The most links that Redis accepts in a layer.
@@ -69,7 +71,9 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
     }
 
     private static int TakeAtMost(ModuleFields fields, int max) =>
-        fields.TakeNumber() is var number && number <= (ulong)max ? (int)number : throw new InvalidDataException($"it has the number {number} where the limit is {max}");
+        fields.TakeNumber() is var number && number <= (ulong)max
+            ? (int)number
+            : throw new InvalidDataException($"it has the number {number} where the limit is {max}");
 
     private static void Expect(bool condition, string problem)
     {
@@ -155,8 +159,11 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
                 var previous = -1;
                 foreach (var savedId in SavedLinks(starts[id], layer))
                 {
-                    var other = savedId - 1 < (ulong)savedIds.Length && savedIds[(int)savedId - 1] == savedId ? (int)savedId - 1 : savedIds.BinarySearch(savedId);
-                    Expect(other > previous && other != id && graph->Nodes[other]->Level >= layer, "a link is there twice, or leads to no other node of its layer");
+                    var other = savedId - 1 < (ulong)savedIds.Length && savedIds[(int)savedId - 1] == savedId
+                        ? (int)savedId - 1
+                        : savedIds.BinarySearch(savedId);
+                    Expect(other > previous && other != id && graph->Nodes[other]->Level >= layer,
+                        "a link is there twice, or leads to no other node of its layer");
                     Expect(SavedLinks(starts[other], layer).BinarySearch(savedIds[id]) >= 0, "a link goes only one way");
                     if (other < id)
                     {

@@ -15,8 +15,9 @@ internal enum SavedVectorSetFields : ulong
 }
 
 /// <summary>
-/// Writes a vector set as Redis does: dimensions, count, quantization with M, <see cref="SavedVectorSetFields"/>, the projection, and the elements. An element is its name,
-/// attributes, vector and counted numbers: its id, its level, for each layer the count of links, the room for them, their ids and the longest of them, and its scale.
+/// Writes a vector set as Redis does: dimensions, count, quantization with M, <see cref="SavedVectorSetFields"/>, the projection, and the elements. An element
+/// is its name, attributes, vector and counted numbers: its id, its level, for each layer the count of links, the room for them, their ids and the longest of
+/// them, and its scale.
 /// </summary>
 internal static unsafe class VectorSetSaver
 {
@@ -35,7 +36,8 @@ internal static unsafe class VectorSetSaver
         fields.Number((ulong)shape.Dimensions);
         fields.Number((ulong)graph->Count);
         fields.Number((ulong)shape.Quantization | ((ulong)shape.M << MShift));
-        fields.Number((ulong)((shape.ProjectedFrom > 0 ? SavedVectorSetFields.Projection : SavedVectorSetFields.None) | (set->AttributeCount > 0 ? SavedVectorSetFields.Attributes : SavedVectorSetFields.None)));
+        fields.Number((ulong)((shape.ProjectedFrom > 0 ? SavedVectorSetFields.Projection : SavedVectorSetFields.None)
+            | (set->AttributeCount > 0 ? SavedVectorSetFields.Attributes : SavedVectorSetFields.None)));
         if (shape.ProjectedFrom > 0)
         {
             using var matrix = new PooledBuffer<float>(shape.ProjectedFrom * shape.Dimensions);

@@ -21,7 +21,9 @@ public readonly record struct VectorSetShape(int Dimensions, Quantization Quanti
     /// <summary>The largest M, as in Redis.</summary>
     public const int MMax = 4096;
 
-    /// <summary>The largest product of <see cref="ProjectedFrom"/> and <see cref="Dimensions"/>. Files hold a float for each, and every vector costs as many steps.</summary>
+    /// <summary>
+    /// The largest product of <see cref="ProjectedFrom"/> and <see cref="Dimensions"/>. Files hold a float for each, and every vector costs as many steps.
+    /// </summary>
     public const int ProjectionCellsMax = 16 * 1024 * 1024;
 
     /// <summary>Whether a set can have this shape.</summary>

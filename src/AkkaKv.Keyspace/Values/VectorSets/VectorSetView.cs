@@ -31,7 +31,9 @@ public readonly unsafe ref struct VectorSetView
     /// <summary>The layer in which searches start.</summary>
     public int MaxLevel => Count == 0 ? 0 : _root->Graph.Entry->Level;
 
-    /// <summary>How many vectors were added or replaced, which is VINFO's <c>hnsw-max-node-uid</c>. A loaded set starts at the largest node id of its file.</summary>
+    /// <summary>
+    /// How many vectors were added or replaced, which is VINFO's <c>hnsw-max-node-uid</c>. A loaded set starts at the largest node id of its file.
+    /// </summary>
     public long Insertions => _root->Insertions;
 
     /// <summary>How many vectors are compared with a query in about 100 microseconds.</summary>
@@ -86,7 +88,8 @@ public readonly unsafe ref struct VectorSetView
         var search = GraphSearch.Current;
         var graph = &_root->Graph;
         var node = search.QueryOf(graph->Format, query);
-        return new VectorMatches(graph, filter is null ? search.Scan(graph, node, count, default(AnyNode)) : search.Scan(graph, node, count, new ByAttributes(filter)));
+        return new VectorMatches(
+            graph, filter is null ? search.Scan(graph, node, count, default(AnyNode)) : search.Scan(graph, node, count, new ByAttributes(filter)));
     }
 
     private VectorElement ElementOf(TreeCursor cursor) => new(&_root->Graph, VectorSetElementData.Of(cursor.Element)->Node);

@@ -3,7 +3,9 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Appends blocks of the stream to a file, each after its <see cref="AofChecksum"/> line, completely or not at all. Used by one thread at a time.</summary>
+/// <summary>
+/// Appends blocks of the stream to a file, each after its <see cref="AofChecksum"/> line, completely or not at all. Used by one thread at a time.
+/// </summary>
 /// <param name="scout">A cursor on the stream that only this class uses, for reading ahead.</param>
 internal sealed class AofBlockWriter(ReplicationCursor scout)
 {

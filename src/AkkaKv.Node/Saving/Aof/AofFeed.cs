@@ -4,8 +4,8 @@ using AkkaKv.Persistence.Aof;
 namespace AkkaKv.Node.Saving.Aof;
 
 /// <summary>
-/// Connects the keyspace's turns with the open <see cref="AofStream"/>: hands each turn's commands to the writer, and passes the writer's progress on to the clients, the master and the quorum
-/// that wait for it. Used on the keyspace's turn.
+/// Connects the keyspace's turns with the open <see cref="AofStream"/>: hands each turn's commands to the writer, and passes the writer's progress on to the
+/// clients, the master and the quorum that wait for it. Used on the keyspace's turn.
 /// </summary>
 internal sealed class AofFeed
 {
@@ -46,8 +46,11 @@ internal sealed class AofFeed
     public long FsyncedReplicationOffset => _fsyncedOffsets.Reached;
 
     /// <summary>The replication offset that the file has reached, and its durability level according to <c>appendfsync</c>.</summary>
-    /// <remarks>After a failed fsync the system may drop the pages that it could not write. Until the file is rewritten, only memory is certain to have every write.</remarks>
-    public (long Offset, DurabilityLevel By) Kept => (_keptOffsets.Reached, Stream is { HasUnrepairedFsyncFailure: true } ? DurabilityLevel.Memory : _keepsByFsync ? DurabilityLevel.Disk : DurabilityLevel.System);
+    /// <remarks>
+    /// After a failed fsync the system may drop the pages that it could not write. Until the file is rewritten, only memory is certain to have every write.
+    /// </remarks>
+    public (long Offset, DurabilityLevel By) Kept => (_keptOffsets.Reached,
+        Stream is { HasUnrepairedFsyncFailure: true } ? DurabilityLevel.Memory : _keepsByFsync ? DurabilityLevel.Disk : DurabilityLevel.System);
 
     /// <inheritdoc cref="AofMonitor.Delays"/>
     public long Delays => _monitor.Delays;
@@ -96,7 +99,10 @@ internal sealed class AofFeed
         Stream = null;
     }
 
-    /// <summary>Ends the stream at a shutdown that does not wait for the disk. Replies that still wait for the file are never sent, because they would acknowledge writes that may be lost.</summary>
+    /// <summary>
+    /// Ends the stream at a shutdown that does not wait for the disk. Replies that still wait for the file are never sent, because they would acknowledge
+    /// writes that may be lost.
+    /// </summary>
     public void Abandon()
     {
         _commits.ReleaseReady();

@@ -29,7 +29,8 @@ internal sealed class AofFileReader
     }
 
     /// <summary>
-    /// The size without the zeros at the end. After a loss of power a file can be longer than the data that reached the disk; every complete command and line ends with a line feed.
+    /// The size without the zeros at the end. After a loss of power a file can be longer than the data that reached the disk; every complete command and line
+    /// ends with a line feed.
     /// </summary>
     public long End { get; }
 

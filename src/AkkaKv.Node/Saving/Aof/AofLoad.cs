@@ -11,7 +11,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Loads a node's append-only file and opens it for appending. If there is none yet, the first base is written from the RDB file, or empty if there is no RDB file either. So turning <c>appendonly</c> on in the settings loses nothing. (Redis starts empty in that case.)</summary>
+/// <summary>
+/// Loads a node's append-only file and opens it for appending. If there is none yet, the first base is written from the RDB file, or empty if there is no RDB
+/// file either. So turning <c>appendonly</c> on in the settings loses nothing. (Redis starts empty in that case.)
+/// </summary>
 /// <param name="machine">The node's machine.</param>
 /// <param name="directory">The append-only file.</param>
 /// <param name="store">The empty store to load into.</param>
@@ -21,7 +24,8 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <param name="rdb">Loads the RDB file into the same store; null if there is none.</param>
 /// <param name="log">The log.</param>
 internal sealed class AofLoad(
-    Machine machine, AofDirectory directory, Store store, IAccessClockConverter use, SettingValues settings, ServerSettings replaySettings, RdbFileLoad? rdb, ILog log) : IDataLoad
+    Machine machine, AofDirectory directory, Store store, IAccessClockConverter use, SettingValues settings, ServerSettings replaySettings, RdbFileLoad? rdb,
+    ILog log) : IDataLoad
 {
     private readonly long _startedAtMs = machine.Clock.UnixMs();
     private readonly StoreLoader _loader = new(store, use: use);
@@ -180,7 +184,8 @@ internal sealed class AofLoad(
             var file = directory.NextBase(RewriteKind.BaseOnly);
             try
             {
-                file.WriteAll(new SnapshotDump(snapshot, preamble, new RdbFormat(settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), use), machine.Clock, machine.Workers), cancellation);
+                file.WriteAll(new SnapshotDump(snapshot, preamble, new RdbFormat(settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), use),
+                    machine.Clock, machine.Workers), cancellation);
             }
             catch
             {
@@ -195,7 +200,8 @@ internal sealed class AofLoad(
 
     private void LoadFile(AofReplay replay, string path, bool isLast, bool beginsWithBlock, CancellationToken cancellation)
     {
-        using var handle = machine.Disk.Open(path, FileMode.Open, isLast && !IsLive ? FileAccess.ReadWrite : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var handle = machine.Disk.Open(
+            path, FileMode.Open, isLast && !IsLive ? FileAccess.ReadWrite : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         var size = handle.Length;
         Span<byte> magic = stackalloc byte[8];
         var isRdb = RdbReader.IsBegunBy(magic[..handle.Read(magic, 0)]);
@@ -215,17 +221,20 @@ internal sealed class AofLoad(
 
         if (!isLast)
         {
-            throw new AofFormatException($"the file ends inside a command, or inside a transaction, at offset {end}, and is not the last one: the commands of the next files do not follow it");
+            throw new AofFormatException($"the file ends inside a command, or inside a transaction, at offset {end}, and is not the last one: "
+                + $"the commands of the next files do not follow it");
         }
 
         if (IsSameBoot && AofTailCheck.IsZeroed(handle, end))
         {
-            throw new AofFormatException($"zeros have replaced the data from offset {end} on, although the machine has not restarted: acknowledged writes may be missing");
+            throw new AofFormatException(
+                $"zeros have replaced the data from offset {end} on, although the machine has not restarted: acknowledged writes may be missing");
         }
 
         if (!settings.Get(Setting.AofLoadTruncated))
         {
-            throw new AofFormatException($"the file ends inside a command, a transaction or a checksummed block that begins at offset {end}; with aof-load-truncated = on it is cut off there");
+            throw new AofFormatException($"the file ends inside a command, a transaction or a checksummed block that begins at offset {end}; "
+                + $"with aof-load-truncated = on it is cut off there");
         }
 
         log.Warning("{0} ends with an interrupted write: {1} bytes from offset {2} on are cut off (aof-load-truncated)", path, size - end, end);

@@ -5,9 +5,13 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.Saving.Aof;
 
 /// <summary>
-/// The open file and how much of the stream it has. <see cref="AofWriter"/> decides when to write and fsync, on one thread at a time; any thread may read the offsets.
+/// The open file and how much of the stream it has. <see cref="AofWriter"/> decides when to write and fsync, on one thread at a time; any thread may read the
+/// offsets.
 /// </summary>
-/// <remarks>Offsets count the bytes of the stream; the file also has a checksum line before each write. With <c>always</c>, written bytes stay in memory until they are fsynced. After a failed fsync it is unknown which of them reached the disk, so they are truncated and written again.</remarks>
+/// <remarks>
+/// Offsets count the bytes of the stream; the file also has a checksum line before each write. With <c>always</c>, written bytes stay in memory until they are
+/// fsynced. After a failed fsync it is unknown which of them reached the disk, so they are truncated and written again.
+/// </remarks>
 internal sealed class AofOutput
 {
     private readonly IClock _clock;

@@ -66,11 +66,15 @@ internal sealed class AofReplay : IDisposable
     /// <param name="beginsWithBlock">Whether the file is known to begin with a checksum line, even if that is lost.</param>
     /// <param name="progressed">Called with the number of bytes of each part that is done.</param>
     /// <param name="cancellation">Cancels the replay.</param>
-    /// <returns>The length of the intact part: <paramref name="size"/>, or less if an interrupted write or an open transaction follows. No command of a truncated block is executed.</returns>
+    /// <returns>
+    /// The length of the intact part: <paramref name="size"/>, or less if an interrupted write or an open transaction follows. No command of a truncated block
+    /// is executed.
+    /// </returns>
     /// <exception cref="AofFormatException">The file is damaged; the message says where. The commands before the damage have been executed.</exception>
     /// <exception cref="IOException">The disk is broken.</exception>
     /// <exception cref="OperationCanceledException">By <paramref name="cancellation"/>.</exception>
-    public long Run(IDiskFile file, long from, long size, bool beginsWithBlock = false, Action<long>? progressed = null, CancellationToken cancellation = default)
+    public long Run(
+        IDiskFile file, long from, long size, bool beginsWithBlock = false, Action<long>? progressed = null, CancellationToken cancellation = default)
     {
         var session = _engine.Connect(_host, "", "", NowMs);
         session.Kind = SessionKind.Master;
@@ -167,7 +171,9 @@ internal sealed class AofReplay : IDisposable
         return position;
     }
 
-    /// <summary>If an annotation is a checksum line, verifies its block before any command in it is executed. Returns true if the write of the block was interrupted.</summary>
+    /// <summary>
+    /// If an annotation is a checksum line, verifies its block before any command in it is executed. Returns true if the write of the block was interrupted.
+    /// </summary>
     private bool BeginsTornBlock(AofFileReader reader, ReadOnlySpan<byte> bytes, int lineLength, long offset)
     {
         if (!AofChecksum.Begins(bytes))

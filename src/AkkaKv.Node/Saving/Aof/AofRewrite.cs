@@ -6,7 +6,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Rewrites the append-only file without a fork. A snapshot is written as the new base between requests, as BGSAVE does, while new commands go to a new increment. The manifest is replaced when the base is complete, so a failed rewrite leaves the files loadable. Used on the keyspace's turn.</summary>
+/// <summary>
+/// Rewrites the append-only file without a fork. A snapshot is written as the new base between requests, as BGSAVE does, while new commands go to a new
+/// increment. The manifest is replaced when the base is complete, so a failed rewrite leaves the files loadable. Used on the keyspace's turn.
+/// </summary>
 /// <param name="context">The node.</param>
 /// <param name="directory">The files.</param>
 /// <param name="schedule">Records the outcome of each attempt.</param>

@@ -6,7 +6,9 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>The keyspace's end of the command stream to the append-only file. Appended commands wait in memory for the writer. Used on the keyspace's turn.</summary>
+/// <summary>
+/// The keyspace's end of the command stream to the append-only file. Appended commands wait in memory for the writer. Used on the keyspace's turn.
+/// </summary>
 internal sealed class AofStream
 {
     /// <summary>If one disk operation takes longer than this while replies wait for it, a warning is logged.</summary>
@@ -66,8 +68,8 @@ internal sealed class AofStream
         EndOffset > _writer.Written && _writer.BusySinceMs is var since and not 0 && _clock.MonotonicMs - since > StallMs;
 
     /// <summary>
-    /// Whether a reply must wait. A client that wrote is answered when the system has the write: then the death of the process loses nothing. With <c>always</c> the disk must have it,
-    /// and readers wait for that, too.
+    /// Whether a reply must wait. A client that wrote is answered when the system has the write: then the death of the process loses nothing. With
+    /// <c>always</c> the disk must have it, and readers wait for that, too.
     /// </summary>
     /// <param name="isAfterWrite">Whether the reply belongs to a request that wrote, or follows one.</param>
     public bool HoldsReplies(bool isAfterWrite) => (isAfterWrite || (IsAlways && _writer.Error is null)) && EndOffset > AnswerableOffset;
@@ -97,7 +99,9 @@ internal sealed class AofStream
         }
     }
 
-    /// <summary>Appends the replication position of the data so far. Later commands are not written before the next position, so that the file always ends with one.</summary>
+    /// <summary>
+    /// Appends the replication position of the data so far. Later commands are not written before the next position, so that the file always ends with one.
+    /// </summary>
     public void AppendPosition(in AofPosition position)
     {
         if (position == _position && _notedAt == _queue.EndOffset)
@@ -125,7 +129,10 @@ internal sealed class AofStream
         _writer.Wake();
     }
 
-    /// <summary>Continues the stream in another file. If the old file ends with a replication position, the new one repeats and fsyncs it before <paramref name="done"/> is called. A base records no position, so the files that remain after a rewrite would otherwise have none.</summary>
+    /// <summary>
+    /// Continues the stream in another file. If the old file ends with a replication position, the new one repeats and fsyncs it before <paramref name="done"/>
+    /// is called. A base records no position, so the files that remain after a rewrite would otherwise have none.
+    /// </summary>
     /// <param name="open">Creates the new file. If it throws, the old one stays in use.</param>
     /// <param name="done">Called on the writer's thread with what went wrong, or null.</param>
     public void SwitchTo(Func<IAofFile> open, Action<string?> done)

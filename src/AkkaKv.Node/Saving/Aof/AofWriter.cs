@@ -5,10 +5,14 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Decides when, and on which thread, the stream of commands is written and fsynced. A failed operation is retried until it succeeds. Meanwhile <see cref="Error"/> has the reason, and the unwritten bytes wait in memory.</summary>
+/// <summary>
+/// Decides when, and on which thread, the stream of commands is written and fsynced. A failed operation is retried until it succeeds. Meanwhile
+/// <see cref="Error"/> has the reason, and the unwritten bytes wait in memory.
+/// </summary>
 /// <remarks>
-/// It has a worker of its own, so the keyspace never waits long for the disk. Each step of the worker is one write, one fsync or one order. Writing a few bytes takes no longer than waking the
-/// worker, so the keyspace's thread does that itself while the worker sleeps (<see cref="TryWriteHere"/>). The thread that uses <see cref="_output"/> holds <see cref="_work"/>.
+/// It has a worker of its own, so the keyspace never waits long for the disk. Each step of the worker is one write, one fsync or one order. Writing a few bytes
+/// takes no longer than waking the worker, so the keyspace's thread does that itself while the worker sleeps (<see cref="TryWriteHere"/>). The thread that uses
+/// <see cref="_output"/> holds <see cref="_work"/>.
 /// </remarks>
 internal sealed class AofWriter
 {
@@ -126,7 +130,9 @@ internal sealed class AofWriter
         }
     }
 
-    /// <summary>Writes the pending bytes on the appending thread. Leaves them to the worker if they need an fsync at once or the write could take long.</summary>
+    /// <summary>
+    /// Writes the pending bytes on the appending thread. Leaves them to the worker if they need an fsync at once or the write could take long.
+    /// </summary>
     public void TryWriteHere()
     {
         if (Policy == FsyncPolicy.Always && !IsFsyncSuspended)
@@ -168,7 +174,9 @@ internal sealed class AofWriter
         }
     }
 
-    /// <summary>With <c>always</c> and a fast disk, writes and fsyncs the pending bytes on the appending thread. Returns false if that is left to the worker.</summary>
+    /// <summary>
+    /// With <c>always</c> and a fast disk, writes and fsyncs the pending bytes on the appending thread. Returns false if that is left to the worker.
+    /// </summary>
     /// <remarks>No client is answered before the fsync, so none waits longer for this; and it saves two thread switches.</remarks>
     public bool TryFsyncHere()
     {
@@ -219,7 +227,9 @@ internal sealed class AofWriter
         }
     }
 
-    /// <summary>Until <see cref="AwaitNothing"/>, writes are not delayed for batching and all progress is reported. The caller must check the offsets afterwards.</summary>
+    /// <summary>
+    /// Until <see cref="AwaitNothing"/>, writes are not delayed for batching and all progress is reported. The caller must check the offsets afterwards.
+    /// </summary>
     public void Await()
     {
         if (Interlocked.Exchange(ref _isAwaited, 1) == 0 && Volatile.Read(ref _state) == Gathering)

@@ -1,6 +1,8 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>The holds of CHECKPOINT MARK, numbered in their order. A reply waits only for those that began before it, so overlapping holds cannot starve a client.</summary>
+/// <summary>
+/// The holds of CHECKPOINT MARK, numbered in their order. A reply waits only for those that began before it, so overlapping holds cannot starve a client.
+/// </summary>
 internal sealed class CheckpointHolds
 {
     private readonly List<(long Number, Func<bool> HasLaterWrites)> _active = [];

@@ -2,7 +2,11 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Holds replies until the writes that they depend on are safe. The writes must be written to the append-only file, so that a crash of the process loses nothing, and with <c>always</c> also fsynced. With a quorum, a majority of the data nodes must have them. Replies that wait at the same time share one write, one fsync and one confirmation, while the keyspace executes other requests. Used on the keyspace's turn.</summary>
+/// <summary>
+/// Holds replies until the writes that they depend on are safe. The writes must be written to the append-only file, so that a crash of the process loses
+/// nothing, and with <c>always</c> also fsynced. With a quorum, a majority of the data nodes must have them. Replies that wait at the same time share one
+/// write, one fsync and one confirmation, while the keyspace executes other requests. Used on the keyspace's turn.
+/// </summary>
 /// <param name="clock">Times the wait for a majority.</param>
 /// <param name="quorum">The quorum of the shard; null if the engine has no replication.</param>
 internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
@@ -12,7 +16,9 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 
     private readonly Queue<HeldReply> _held = new();
 
-    /// <summary>Replies that need no majority wait in a queue of their own: the handshake of the replica that would complete the majority may be among them.</summary>
+    /// <summary>
+    /// Replies that need no majority wait in a queue of their own: the handshake of the replica that would complete the majority may be among them.
+    /// </summary>
     private readonly Queue<HeldReply> _heldForFile = new();
 
     /// <summary>The stream to the append-only file; null while there is none, or while replies do not depend on it.</summary>
@@ -24,7 +30,10 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>The quorum of the shard.</summary>
     public IReplyQuorum? Quorum => quorum;
 
-    /// <summary>Whether this turn refuses client writes because the append-only file cannot be written. Changes that still reach the stream, such as expired keys, are not acknowledged to any client, so replies do not wait for them.</summary>
+    /// <summary>
+    /// Whether this turn refuses client writes because the append-only file cannot be written. Changes that still reach the stream, such as expired keys, are
+    /// not acknowledged to any client, so replies do not wait for them.
+    /// </summary>
     public bool AreWritesRefused { get; set; }
 
     /// <summary>The stream offset after which a client's next writes in this turn would go; for <see cref="HasWrittenSince"/>.</summary>
@@ -71,10 +80,16 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         return true;
     }
 
-    /// <summary>Holds output that a replaced master produced before a majority had the writes behind it. Those writes can no longer be confirmed, so the output fails as soon as it reaches the head of the queue.</summary>
+    /// <summary>
+    /// Holds output that a replaced master produced before a majority had the writes behind it. Those writes can no longer be confirmed, so the output fails as
+    /// soon as it reaches the head of the queue.
+    /// </summary>
     public void HoldInDoubt(IHeldConnection connection) => _held.Enqueue(new HeldReply(connection, 0, 0, long.MaxValue, IsInDoubt: true));
 
-    /// <summary>Releases the replies that are ready, and returns whether any is still held. It ends all checkpoint holds first, because a failover does not wait for them.</summary>
+    /// <summary>
+    /// Releases the replies that are ready, and returns whether any is still held. It ends all checkpoint holds first, because a failover does not wait for
+    /// them.
+    /// </summary>
     public bool OwesAnswers()
     {
         Checkpoints.EndAll();
@@ -91,7 +106,9 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         }
     }
 
-    /// <summary>Releases or fails the held replies that are due. Call it when the file or the quorum has made progress, the file has failed, or time has passed.</summary>
+    /// <summary>
+    /// Releases or fails the held replies that are due. Call it when the file or the quorum has made progress, the file has failed, or time has passed.
+    /// </summary>
     public void ReleaseReady()
     {
         if (_heldForFile.Count > 0)

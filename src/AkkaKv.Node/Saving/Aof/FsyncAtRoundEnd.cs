@@ -4,8 +4,8 @@ using AkkaKv.Node.DataNode;
 namespace AkkaKv.Node.Saving.Aof;
 
 /// <summary>
-/// With <c>appendfsync always</c>, the requests that arrive together at a socket thread are executed first and then share one fsync, on a turn of the keyspace on that same thread.
-/// Used on the keyspace's turn.
+/// With <c>appendfsync always</c>, the requests that arrive together at a socket thread are executed first and then share one fsync, on a turn of the keyspace
+/// on that same thread. Used on the keyspace's turn.
 /// </summary>
 /// <param name="network">Runs a callback at the end of the socket thread's round.</param>
 /// <param name="keyspace">The keyspace's mailbox.</param>

@@ -6,7 +6,8 @@ using AkkaKv.Persistence.Aof;
 namespace AkkaKv.Node.Saving.Aof;
 
 /// <summary>
-/// The append-only file of a node: whether it is on, which file takes the stream of commands, and when it is rewritten. <see cref="AofState"/> lists the states. Used on the keyspace's turn.
+/// The append-only file of a node: whether it is on, which file takes the stream of commands, and when it is rewritten. <see cref="AofState"/> lists the
+/// states. Used on the keyspace's turn.
 /// </summary>
 internal sealed class NodeAof
 {
@@ -59,7 +60,10 @@ internal sealed class NodeAof
     /// <summary>The replication offset up to which the file is fsynced.</summary>
     public long FsyncedReplicationOffset => _feed.FsyncedReplicationOffset;
 
-    /// <summary>The replication offset that the file has reached, and its durability level according to <c>appendfsync</c>. The offset is null if there is no file to rely on.</summary>
+    /// <summary>
+    /// The replication offset that the file has reached, and its durability level according to <c>appendfsync</c>. The offset is null if there is no file to
+    /// rely on.
+    /// </summary>
     public (long? Offset, DurabilityLevel By) Kept => !IsComplete || _context.Host.GetAofPosition() is null ? (null, DurabilityLevel.Memory) : _feed.Kept;
 
     /// <summary>Continues appending to the last increment after the data were loaded from the files.</summary>
@@ -137,7 +141,10 @@ internal sealed class NodeAof
         }
     }
 
-    /// <summary>Decides at the start of a turn whether writes are refused. This stays fixed for the turn, so that the reply to a write is never mistaken for one that need not wait when a disk error appears or clears meanwhile.</summary>
+    /// <summary>
+    /// Decides at the start of a turn whether writes are refused. This stays fixed for the turn, so that the reply to a write is never mistaken for one that
+    /// need not wait when a disk error appears or clears meanwhile.
+    /// </summary>
     public void BeginTurn()
     {
         _errorOfTurn = _state == AofState.On ? Stream?.Writer.Error : null;

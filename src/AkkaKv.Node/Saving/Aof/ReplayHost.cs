@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>The host of the engine that replays an append-only file. It acts as a replica, so that keys expire or are evicted only when the file says so. It has no clients, no replicas and no process to control.</summary>
+/// <summary>
+/// The host of the engine that replays an append-only file. It acts as a replica, so that keys expire or are evicted only when the file says so. It has no
+/// clients, no replicas and no process to control.
+/// </summary>
 internal sealed class ReplayHost(IClock clock, ILog? log = null) : IServerControl, IReplicationControl, IReplicationStream, ISessionHost
 {
     private const string Unsupported = "ERR not while a file is loaded";

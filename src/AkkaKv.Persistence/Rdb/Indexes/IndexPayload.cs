@@ -3,7 +3,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Rdb.Indexes;
 
-/// <summary>The definitions of search indexes as one string, for an RDB and for other shards: the FT.CREATE and FT.ALIASADD requests that make them, in RESP.</summary>
+/// <summary>
+/// The definitions of search indexes as one string, for an RDB and for other shards: the FT.CREATE and FT.ALIASADD requests that make them, in RESP.
+/// </summary>
 public static class IndexPayload
 {
     /// <summary>Writes requests, each a command's name, the name of an index or alias, and further arguments.</summary>

@@ -48,7 +48,8 @@ internal static class RedisFieldReader
     }
 
     /// <summary>Reads a string and strips its terminating zero.</summary>
-    public static byte[] TakeText(this ModuleFields fields) => fields.TakeString() is [.. var text, 0] ? text.ToArray() : throw new InvalidDataException("a string does not end");
+    public static byte[] TakeText(this ModuleFields fields) =>
+        fields.TakeString() is [.. var text, 0] ? text.ToArray() : throw new InvalidDataException("a string does not end");
 
     /// <exception cref="InvalidDataException">The fields are not those of a schema.</exception>
     public static void Read(ModuleFields fields, RequestArgumentList words)
@@ -117,7 +118,8 @@ internal static class RedisFieldReader
             Skip(fields, 1);
         }
 
-        var attributes = new RequestArgumentList().Add("TYPE").Add(TakeName(fields, VectorTypes)).Add("DIM").Add(fields.TakeNumber()).Add("DISTANCE_METRIC").Add(TakeName(fields, Metrics));
+        var attributes = new RequestArgumentList().Add("TYPE").Add(TakeName(fields, VectorTypes)).Add("DIM").Add(fields.TakeNumber()).Add("DISTANCE_METRIC")
+            .Add(TakeName(fields, Metrics));
 
         // Whether a path may have several vectors follows from the path. The older encodings also have sizes of allocations.
         Skip(fields, version >= MultiVectorVersion ? 1 : 0);
@@ -153,7 +155,9 @@ internal static class RedisFieldReader
     }
 
     private static string TakeName(ModuleFields fields, string[] names) =>
-        fields.TakeNumber() is var number && number < (ulong)names.Length ? names[number] : throw new InvalidDataException("a vector field has an unknown type or metric");
+        fields.TakeNumber() is var number && number < (ulong)names.Length
+            ? names[number]
+            : throw new InvalidDataException("a vector field has an unknown type or metric");
 
     private static void Skip(ModuleFields fields, int numbers)
     {

@@ -2,10 +2,12 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb.Indexes;
 
-/// <summary>Converts one index, as Redis's search module saves it, into the requests that create it. FT.CREATE later decides whether their options are supported.</summary>
+/// <summary>
+/// Converts one index, as Redis's search module saves it, into the requests that create it. FT.CREATE later decides whether their options are supported.
+/// </summary>
 /// <remarks>
-/// The encodings 17 to 27 are known: from RediSearch 2.0 to Redis 8. A later one is tried as the last of them. Every field names its kind, so a change of the layout ends in an
-/// <see cref="InvalidDataException"/>.
+/// The encodings 17 to 27 are known: from RediSearch 2.0 to Redis 8. A later one is tried as the last of them. Every field names its kind, so a change of the
+/// layout ends in an <see cref="InvalidDataException"/>.
 /// </remarks>
 internal sealed class RedisIndexReader(ModuleFields fields)
 {
@@ -112,7 +114,8 @@ internal sealed class RedisIndexReader(ModuleFields fields)
         return language == 0;
     }
 
-    private static bool IsDefaultField(ReadOnlySpan<byte> name) => name.SequenceEqual("__language"u8) || name.SequenceEqual("__score"u8) || name.SequenceEqual("__payload"u8);
+    private static bool IsDefaultField(ReadOnlySpan<byte> name) =>
+        name.SequenceEqual("__language"u8) || name.SequenceEqual("__score"u8) || name.SequenceEqual("__payload"u8);
 
     /// <summary>Skips the synonyms, each a word with a list of its groups. Returns whether there were any.</summary>
     private bool SkipSynonyms()

@@ -32,7 +32,10 @@ public sealed class SavedIndexes
     internal void ReadAux(ReadOnlySpan<byte> value) =>
         Requests.AddRange(IndexPayload.Read(value) ?? throw new RdbRefusedException("definitions of search indexes that are damaged"));
 
-    /// <summary>Returns whether the data that follow belong to a search module. <paramref name="fields"/> collects them for <see cref="ReadModule"/>, and is null if they are skipped.</summary>
+    /// <summary>
+    /// Returns whether the data that follow belong to a search module. <paramref name="fields"/> collects them for <see cref="ReadModule"/>, and is null if
+    /// they are skipped.
+    /// </summary>
     internal bool TryBeginModule(string type, int version, out ModuleFields? fields)
     {
         fields = type is IndexesType or DictionariesType ? new ModuleFields(version) : null;
@@ -86,7 +89,8 @@ public sealed class SavedIndexes
             catch (InvalidDataException)
             {
                 // The following indexes are lost too, because nothing marks where the next one begins.
-                _losses.Add($"The search index {index.QuotedName} and {count - 1} after it are left out, because Redis's encoding {fields.Version} cannot be read. Create them again with FT.CREATE");
+                _losses.Add($"The search index {index.QuotedName} and {count - 1} after it are left out, because Redis's encoding {fields.Version} cannot be "
+                    + $"read. Create them again with FT.CREATE");
                 return;
             }
 

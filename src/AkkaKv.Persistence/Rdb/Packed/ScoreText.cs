@@ -3,7 +3,9 @@ using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Persistence.Rdb.Packed;
 
-/// <summary>Scores of sorted sets where the format has them as text, as C's strtod reads it: a decimal number, with or without exponent, or an infinity.</summary>
+/// <summary>
+/// Scores of sorted sets where the format has them as text, as C's strtod reads it: a decimal number, with or without exponent, or an infinity.
+/// </summary>
 internal static class ScoreText
 {
     /// <summary>Reads a score as a whole; false if it is something else, "nan" included.</summary>

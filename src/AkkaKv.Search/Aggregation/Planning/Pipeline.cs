@@ -5,7 +5,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Planning;
 
-/// <summary>The processing plan of FT.AGGREGATE. A row is an array of values with a column for each property. Rows pass through the steps of a stage one by one, and are collected at its end. Only the first stage reads documents, so it is the one that runs at each shard.</summary>
+/// <summary>
+/// The processing plan of FT.AGGREGATE. A row is an array of values with a column for each property. Rows pass through the steps of a stage one by one, and are
+/// collected at its end. Only the first stage reads documents, so it is the one that runs at each shard.
+/// </summary>
 /// <param name="Stages">The last one ends by sorting.</param>
 /// <param name="LateLoads">The fields that the first stage loads only for the rows that it keeps.</param>
 /// <param name="Outputs">The properties in the reply.</param>
@@ -13,7 +16,10 @@ namespace AkkaKv.Search.Aggregation.Planning;
 /// <param name="HasScore">Whether the score follows the distances.</param>
 internal sealed record Pipeline(PipelineStage[] Stages, LoadStep[] LateLoads, PipelineOutput[] Outputs, int Distances, bool HasScore)
 {
-    /// <summary>With <see cref="KeyColumn"/> it gives all rows a total order, whichever shard or index found them first. It holds the KNN distance, the row's position after an earlier stage's sort, or zero.</summary>
+    /// <summary>
+    /// With <see cref="KeyColumn"/> it gives all rows a total order, whichever shard or index found them first. It holds the KNN distance, the row's position
+    /// after an earlier stage's sort, or zero.
+    /// </summary>
     public const int RankColumn = 0;
 
     /// <summary>The document's key, or the encoded values of a group.</summary>

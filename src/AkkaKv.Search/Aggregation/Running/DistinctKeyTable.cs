@@ -3,7 +3,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>Assigns consecutive numbers from 0 to distinct byte strings. It uses linear hashing: each new key splits one bucket, so no step waits for a resize. Keys are packed into blocks, which avoids a managed object for each.</summary>
+/// <summary>
+/// Assigns consecutive numbers from 0 to distinct byte strings. It uses linear hashing: each new key splits one bucket, so no step waits for a resize. Keys are
+/// packed into blocks, which avoids a managed object for each.
+/// </summary>
 internal sealed class DistinctKeyTable(QueryBudget budget)
 {
     private const int None = -1;

@@ -198,7 +198,9 @@ internal sealed class RowSorter : RowCollector
         return order;
     }
 
-    /// <summary>Compares the values at one sort position: the sort keys, then the rank, then the key. Rows without a value come last in both directions.</summary>
+    /// <summary>
+    /// Compares the values at one sort position: the sort keys, then the rank, then the key. Rows without a value come last in both directions.
+    /// </summary>
     private int Compare(int place, in Value left, in Value right)
     {
         _budget.Meter.AddBytes(32L + Math.Min(left.Length, right.Length));

@@ -12,7 +12,10 @@ internal enum ConditionCost
     Vector,
 }
 
-/// <summary>An executable node of a query. It provides its candidates and tests a document against that document's record. Calls after <see cref="Test"/> refer to the same document, and are allowed only if it matched.</summary>
+/// <summary>
+/// An executable node of a query. It provides its candidates and tests a document against that document's record. Calls after <see cref="Test"/> refer to the
+/// same document, and are allowed only if it matched.
+/// </summary>
 internal abstract class Condition(MatchContext context, double weight)
 {
     /// <summary>Set by <see cref="Plan"/>; null if all documents must be tested, or more than the limit.</summary>

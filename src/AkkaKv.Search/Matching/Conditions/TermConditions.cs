@@ -134,7 +134,9 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
         {
             ReadOnlySpan<ulong> occurrences = TermOccurrence.OfFirstTerm(rest);
             rest = rest[occurrences.Length..];
-            ReadOnlySpan<byte> name = TermOccurrence.IsInText(occurrences[0]) == isInText ? Context.Terms.NameOf(TermOccurrence.TermOf(occurrences[0])) : default;
+            ReadOnlySpan<byte> name = TermOccurrence.IsInText(occurrences[0]) == isInText
+                ? Context.Terms.NameOf(TermOccurrence.TermOf(occurrences[0]))
+                : default;
             Context.Spend(name.IsEmpty ? 1 : expansion.UnitsOf(name));
             if (expansion.Selects(name))
             {

@@ -24,7 +24,8 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
     [
         "HSET # a 1 b 2", "HEXPIRE # 9000 FIELDS 1 a", "HPEXPIRE # 9000000 FIELDS 1 b", "HEXPIREAT # 2000000000 FIELDS 1 a", "HPERSIST # FIELDS 2 a b",
         "HPEXPIREAT # 2000000000000 FIELDS 1 b", "HTTL # FIELDS 1 c", "HPTTL # FIELDS 1 c", "HEXPIRETIME # FIELDS 1 c", "HPEXPIRETIME # FIELDS 1 c",
-        "HSETEX # FNX EX 9000 FIELDS 1 d 4", "HGETEX # PERSIST FIELDS 2 a d", "HGETDEL # FIELDS 2 b d", "MSETEX 2 #1 1 #2 2 NX EX 9000", "SET #1 2 IFEQ 1 GET", "DIGEST #1",
+        "HSETEX # FNX EX 9000 FIELDS 1 d 4", "HGETEX # PERSIST FIELDS 2 a d", "HGETDEL # FIELDS 2 b d", "MSETEX 2 #1 1 #2 2 NX EX 9000",
+        "SET #1 2 IFEQ 1 GET", "DIGEST #1",
         "INCREX #2 BYINT 2 UBOUND 9", "DELEX #1 IFEQ 2", "DELIFEQ #2 4",
     ];
 
@@ -33,7 +34,8 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
 
     private static readonly string[] NewerStreamCommands =
     [
-        "XADD # IDMP p one * f v", "XADD # IDMPAUTO p * f w", "XIDMPRECORD # p two 9000000000000-2", "XADD # IDMP p two * f v", "XREADGROUP GROUP g c COUNT 2 STREAMS # >",
+        "XADD # IDMP p one * f v", "XADD # IDMPAUTO p * f w", "XIDMPRECORD # p two 9000000000000-2", "XADD # IDMP p two * f v",
+        "XREADGROUP GROUP g c COUNT 2 STREAMS # >",
         "XNACK # g FAIL IDS 1 9000000000000-1", "XACKDEL # g ACKED IDS 1 9000000000000-2", "XDELEX # DELREF IDS 1 9000000000000-3", "XRANGE # - +",
     ];
 
@@ -135,7 +137,8 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
 
         string timeout = pool.Chance(4) ? ShortTimeout : pool.Pick("0", "0", "9000", "-1");
         string wait = pool.Pick(
-            $"BLPOP {list} {timeout}", $"BRPOP {tag}nothing {list} {timeout}", $"BLMOVE {list} {tag}taken LEFT RIGHT {timeout}", $"BRPOPLPUSH {list} {tag}taken {timeout}",
+            $"BLPOP {list} {timeout}", $"BRPOP {tag}nothing {list} {timeout}", $"BLMOVE {list} {tag}taken LEFT RIGHT {timeout}",
+            $"BRPOPLPUSH {list} {tag}taken {timeout}",
             $"BLMPOP {timeout} 1 {list} LEFT", $"BZPOPMIN {ranks} {timeout}", $"BZPOPMAX {ranks} {timeout}", $"BZMPOP {timeout} 1 {ranks} MIN",
             $"XREAD BLOCK 0 STREAMS {log} {pool.Pick("$", "1-1")}");
         return [pool.Chance(50) ? Of(wait) : Of(wait, $"GET {Tag()}nothing", "ECHO behind")];
@@ -144,17 +147,20 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
     /// <summary>Requests without replies. The last one has a reply, which tells that the others are done.</summary>
     public IEnumerable<SessionStep> Silent()
     {
-        string[] unanswered = [$"INCR {Counter()}", $"MSET {Counter()} 1 {Counter()} 2", "NONSENSE", "SELECT 1", "SELECT 0", "PING", "CLIENT SETNAME silent", "CLIENT REPLY SKIP"];
+        string[] unanswered = [$"INCR {Counter()}", $"MSET {Counter()} 1 {Counter()} 2", "NONSENSE", "SELECT 1", "SELECT 0", "PING", "CLIENT SETNAME silent",
+            "CLIENT REPLY SKIP"];
         string[] reads = [.. SessionGenerator.Tags.Select(tag => $"GET {Counter(tag)}"), "PING"];
         yield return pool.Chance(50)
             ? Of(["CLIENT REPLY SKIP", pool.Pick<string>(unanswered), .. reads])
             : Of(["CLIENT REPLY OFF", .. unanswered.Where(_ => pool.Chance(40)), "CLIENT REPLY ON"]);
     }
 
-    private static IEnumerable<SessionStep> ForKey(string key, IEnumerable<string> lines) => lines.Select(line => Of(line.Replace("#", key, StringComparison.Ordinal)));
+    private static IEnumerable<SessionStep> ForKey(string key, IEnumerable<string> lines) =>
+        lines.Select(line => Of(line.Replace("#", key, StringComparison.Ordinal)));
 
     private static SessionStep Restore(string key) =>
-        new([new Request([.. Request.Of("RESTORE", key, "0").Arguments, Convert.FromHexString("00C00A0900BE6D06895A28000A"), .. Request.Of("REPLACE").Arguments])]);
+        new([new Request(
+            [.. Request.Of("RESTORE", key, "0").Arguments, Convert.FromHexString("00C00A0900BE6D06895A28000A"), .. Request.Of("REPLACE").Arguments])]);
 
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Security", "CA5350", Justification = "Redis names scripts by SHA-1.")]
     private static string Digest(string script) => Convert.ToHexStringLower(SHA1.HashData(Encoding.Latin1.GetBytes(script)));
@@ -162,7 +168,8 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
     private static Request WithTag(string tag, Request request)
     {
         List<int> keys = DocumentedDifferences.KeyPositions(request);
-        return new Request([.. request.Arguments.Select((argument, position) => keys.Contains(position) ? [.. ArgumentPool.Bytes(tag), .. argument] : argument)]);
+        return new Request(
+            [.. request.Arguments.Select((argument, position) => keys.Contains(position) ? [.. ArgumentPool.Bytes(tag), .. argument] : argument)]);
     }
 
     /// <summary>A key that is set with a past expiry stays until the server removes it in the background.</summary>
@@ -170,7 +177,8 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
         request.Name is "SET" or "GETEX" && request.Arguments.Any(word => Encoding.Latin1.GetString(word).ToUpperInvariant() is "EXAT" or "PXAT");
 
     private IEnumerable<SessionStep> Drawn(int count, string tag) =>
-        [.. _commands.Steps(count).SelectMany(step => step.Requests).Where(request => request.Name is not ("MULTI" or "EXEC" or "DISCARD") && !SetsTimeOfDay(request))
+        [.. _commands.Steps(count).SelectMany(step => step.Requests)
+            .Where(request => request.Name is not ("MULTI" or "EXEC" or "DISCARD") && !SetsTimeOfDay(request))
             .Select(request => new SessionStep([WithTag(tag, request)]))];
 
     private string ScriptCall(string script, string tag, string command) =>

@@ -54,7 +54,9 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     /// <summary>Whether WATCH was ever sent.</summary>
     public bool HasWatched { get; private set; }
 
-    /// <summary>Whether a failover may close its connection: it cannot be notified to drop its cache, or its current user may not repeat its subscriptions.</summary>
+    /// <summary>
+    /// Whether a failover may close its connection: it cannot be notified to drop its cache, or its current user may not repeat its subscriptions.
+    /// </summary>
     public bool EndsWithMaster { get; private set; }
 
     public static bool MayBlock(Request request) =>
@@ -69,7 +71,8 @@ internal sealed class DocumentedDifferences(SessionOptions options)
 
     /// <summary>Null if the command is unknown or has a wrong number of arguments.</summary>
     public static CommandRow? RowOf(Request request) =>
-        CommandTable.Default.FindForCall(new OwnedArguments(request.Arguments).View) is { Handler: not null } row && row.AcceptsCount(request.Arguments.Length) ? row : null;
+        CommandTable.Default.FindForCall(new OwnedArguments(request.Arguments).View) is { Handler: not null } row
+            && row.AcceptsCount(request.Arguments.Length) ? row : null;
 
     public static List<int> KeyPositions(Request request)
     {
@@ -133,7 +136,8 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     private bool IsIncomparable(Request request, CommandRow row) => row switch
     {
         // Redis 7.0 writes a message that a transaction causes for its own client into the middle of the reply.
-        _ when IsInTransaction && (_hasSubscribed || (IsRedirectTarget && _isResp3)) && !options.HasNewerCommands && row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) => true,
+        _ when IsInTransaction && (_hasSubscribed || (IsRedirectTarget && _isResp3)) && !options.HasNewerCommands
+            && row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) => true,
 
         // It tells a NOLOOP client of its own scripts' writes.
         { Group: CommandGroup.Scripting, Parent: null } => _ignoresOwnBroadcasts,

@@ -20,7 +20,8 @@ internal sealed class ExpectedPushes(SessionOptions options)
     private HashSet<string>? _invalidatedSinceFlush;
 
     /// <summary>A push that has not arrived yet; null if all have.</summary>
-    public string? Missing => _messages.Values.FirstOrDefault(queue => queue.Count > 0)?.Peek() ?? _due.Select(key => $"the invalidation of {key}").FirstOrDefault();
+    public string? Missing =>
+        _messages.Values.FirstOrDefault(queue => queue.Count > 0)?.Peek() ?? _due.Select(key => $"the invalidation of {key}").FirstOrDefault();
 
     public static bool IsPush(Frame frame) => frame.Value is { Kind: RespKind.Array or RespKind.Push, Items: [{ Kind: RespKind.Bulk } kind, _, ..] }
         && kind.Text is "message" or "pmessage" or "smessage" or "invalidate" or "tracking-redir-broken";
@@ -77,7 +78,8 @@ internal sealed class ExpectedPushes(SessionOptions options)
     private string SequenceOf(Frame message)
     {
         IReadOnlyList<RespValue> parts = message.Value.Items;
-        bool isOrdered = !options.HasShards || parts[^1].Text.StartsWith(PushScenarios.Ordered, StringComparison.Ordinal) || parts[^2].Text.StartsWith("__key", StringComparison.Ordinal);
+        bool isOrdered = !options.HasShards || parts[^1].Text.StartsWith(PushScenarios.Ordered, StringComparison.Ordinal)
+            || parts[^2].Text.StartsWith("__key", StringComparison.Ordinal);
         return string.Join(' ', isOrdered ? parts.SkipLast(1) : parts);
     }
 }

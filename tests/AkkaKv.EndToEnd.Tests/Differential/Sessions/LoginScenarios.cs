@@ -42,7 +42,9 @@ internal sealed class LoginScenarios(ArgumentPool pool, SessionOptions options)
         }
         else if (Password is not null)
         {
-            yield return pool.Chance(80) ? Of($"AUTH {Password}") : Of("GET {a}n0", "SUBSCRIBE news.1", "MULTI", "HELLO 3", "MGET {a}n0 {b}n0", "CLIENT ID", $"AUTH {Password}");
+            yield return pool.Chance(80)
+                ? Of($"AUTH {Password}")
+                : Of("GET {a}n0", "SUBSCRIBE news.1", "MULTI", "HELLO 3", "MGET {a}n0 {b}n0", "CLIENT ID", $"AUTH {Password}");
         }
 
         if (pool.Chance(50))
@@ -65,7 +67,8 @@ internal sealed class LoginScenarios(ArgumentPool pool, SessionOptions options)
         }
 
         string line = pool.Pick(
-            $"AUTH {User()} {password}", $"AUTH {User()} {password}", $"AUTH default {Password ?? "any"}", $"AUTH {pool.Pick<string>(DefaultPasswords)}", "AUTH a b c",
+            $"AUTH {User()} {password}", $"AUTH {User()} {password}", $"AUTH default {Password ?? "any"}",
+            $"AUTH {pool.Pick<string>(DefaultPasswords)}", "AUTH a b c",
             $"HELLO {pool.Pick(2, 3)} AUTH {User()} {password}", $"HELLO 3 AUTH {User()} {password} SETNAME greeted", "HELLO", "HELLO 2", "HELLO 3", "HELLO 4");
         return [Of(line), Of(pool.Pick("ACL WHOAMI", "GET {a}n0", "INCR {b}n1", "MGET {a}n0 {c}n0"))];
     }
@@ -101,7 +104,9 @@ internal sealed class LoginScenarios(ArgumentPool pool, SessionOptions options)
     public IEnumerable<SessionStep> Kill()
     {
         string target = $"ID @{pool.Random.Next(SessionGenerator.Clients)}";
-        return pool.Chance(40) ? [Alone($"CLIENT KILL {pool.Pick(target, target, $"{target} SKIPME no", $"USER {User()}", "TYPE pubsub", "ID x", "192.0.2.1:1")}")] : [];
+        return pool.Chance(40)
+            ? [Alone($"CLIENT KILL {pool.Pick(target, target, $"{target} SKIPME no", $"USER {User()}", "TYPE pubsub", "ID x", "192.0.2.1:1")}")]
+            : [];
     }
 
     private string User() => pool.Pick("alice", "bob");

@@ -70,7 +70,8 @@ internal sealed class PushScenarios(ArgumentPool pool)
                 yield return Of($"CLIENT CACHING {pool.Pick("YES", "NO")}");
             }
 
-            yield return Of(pool.Pick($"GET {Key()}", $"GET {Key()}", $"MGET {Key()} {Key()} {Key()}", $"INCR {Key()}", $"INCR {Key()}", $"DEL {Key()} {Key()}", "PING"));
+            yield return Of(
+                pool.Pick($"GET {Key()}", $"GET {Key()}", $"MGET {Key()} {Key()} {Key()}", $"INCR {Key()}", $"INCR {Key()}", $"DEL {Key()} {Key()}", "PING"));
         }
     }
 

@@ -9,11 +9,14 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionOptions options)
     /// <summary>Requests whose replies describe a particular server, so that only their type is compared.</summary>
     public static readonly string[] Reports =
     [
-        "INFO", "INFO keyspace", "TIME", "LASTSAVE", "ROLE", "LOLWUT", "RANDOMKEY", "WAIT 0 1", "COMMAND COUNT", "COMMAND DOCS get", "COMMAND LIST FILTERBY PATTERN ge*",
+        "INFO", "INFO keyspace", "TIME", "LASTSAVE", "ROLE", "LOLWUT", "RANDOMKEY", "WAIT 0 1", "COMMAND COUNT", "COMMAND DOCS get",
+        "COMMAND LIST FILTERBY PATTERN ge*",
         "ACL CAT", "ACL GENPASS", "ACL LOG", "ACL LIST", "MEMORY DOCTOR", "MEMORY STATS", "MEMORY MALLOC-STATS", "MEMORY USAGE {a}n0", "MEMORY USAGE {b}n0",
         "SLOWLOG GET", "SLOWLOG LEN", "LATENCY DOCTOR", "LATENCY HISTOGRAM get", "FUNCTION STATS", "FUNCTION DUMP", "FUNCTION LIST", "CLIENT LIST",
         "DEBUG OBJECT {b}n0", "DEBUG OBJECT {c}n0",
-        .. CommandTable.Default.RowsAndSubcommands.Where(row => row is { Name: "help", Module: null, Parent.Name: not ("checkpoint" or "cluster" or "commandlog" or "hotkeys") }).Select(row => row.FullName.Replace('|', ' ').ToUpperInvariant()),
+        .. CommandTable.Default.RowsAndSubcommands.Where(row =>
+            row is { Name: "help", Module: null, Parent.Name: not ("checkpoint" or "cluster" or "commandlog" or "hotkeys") })
+                .Select(row => row.FullName.Replace('|', ' ').ToUpperInvariant()),
     ];
 
     private static readonly string[] Orders =
@@ -29,12 +32,14 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionOptions options)
     private static readonly string[] RefusedWithShards = ["REPLICAOF NO ONE", "SLAVEOF NO ONE", "FAILOVER ABORT", "SHUTDOWN ABORT", "PSYNC ? -1", "SYNC"];
 
     private static readonly CommandRow[] RowsWithArguments =
-        [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.Module is null && Math.Abs(row.Arity) > (row.Parent is null ? 1 : 2) && (row.Parent ?? row).Name is not ("checkpoint" or "cluster" or "clusterscan"))];
+        [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.Module is null && Math.Abs(row.Arity) > (row.Parent is null ? 1 : 2)
+            && (row.Parent ?? row).Name is not ("checkpoint" or "cluster" or "clusterscan"))];
 
     public IEnumerable<SessionStep> OwnConnection()
     {
         yield return Of(pool.Pick(
-            "PING", "PING text", "ECHO text", $"SELECT {pool.Pick(0, 0, 1, 2, 16)}", "CLIENT ID", "CLIENT INFO", $"CLIENT LIST ID @{pool.Random.Next(SessionGenerator.Clients)}",
+            "PING", "PING text", "ECHO text", $"SELECT {pool.Pick(0, 0, 1, 2, 16)}", "CLIENT ID", "CLIENT INFO",
+            $"CLIENT LIST ID @{pool.Random.Next(SessionGenerator.Clients)}",
             $"CLIENT SETNAME {pool.Pick("worker", "web", "", "no\nname")}", "CLIENT GETNAME", $"CLIENT NO-EVICT {pool.Pick("ON", "OFF", "x")}"));
         if (options.HasNewerCommands && pool.Chance(20))
         {
@@ -44,7 +49,9 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionOptions options)
 
     public IEnumerable<SessionStep> Administration()
     {
-        string line = pool.Chance(45) ? pool.Pick<string>(Reports) : options.HasShards && pool.Chance(10) ? pool.Pick<string>(RefusedWithShards) : pool.Pick<string>(Orders);
+        string line = pool.Chance(45) ? pool.Pick<string>(Reports) : options.HasShards && pool.Chance(10)
+            ? pool.Pick<string>(RefusedWithShards)
+            : pool.Pick<string>(Orders);
 
         // It can end another client's wait.
         yield return Of(line) with { IsAlone = line.StartsWith("SWAPDB", StringComparison.Ordinal) };
@@ -53,9 +60,11 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionOptions options)
     public IEnumerable<SessionStep> Mistake()
     {
         CommandRow row = pool.Pick<CommandRow>(RowsWithArguments);
-        bool isKnownToBoth = options.HasNewerCommands || (Version.Parse(row.Since) < new Version(7, 1) && !row.IsInternal && row.Name is not ("routed" or "maint_notifications"));
+        bool isKnownToBoth = options.HasNewerCommands
+            || (Version.Parse(row.Since) < new Version(7, 1) && !row.IsInternal && row.Name is not ("routed" or "maint_notifications"));
         yield return Of(pool.Chance(50) && isKnownToBoth
             ? row.FullName.Replace('|', ' ')
-            : pool.Pick("NONSENSE a b", "CLIENT NONSENSE", "CONFIG NONSENSE", "EXEC", "DISCARD", "PING a b", "SELECT x", "DBSIZE x", "MSET {a}n0 1 {b}n0", "RESET x", "CLIENT REPLY x"));
+            : pool.Pick("NONSENSE a b", "CLIENT NONSENSE", "CONFIG NONSENSE", "EXEC", "DISCARD", "PING a b", "SELECT x", "DBSIZE x", "MSET {a}n0 1 {b}n0",
+                "RESET x", "CLIENT REPLY x"));
     }
 }

@@ -99,7 +99,8 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
 
         (Request? request, RequestTreatment treatment, Frame expected) = next;
         router.Ids.Note(number, request, actual);
-        if (treatment == RequestTreatment.Refused || (options.HasShards && request is not null && DocumentedDifferences.IsOtherError(request, expected, actual)))
+        if (treatment == RequestTreatment.Refused
+            || (options.HasShards && request is not null && DocumentedDifferences.IsOtherError(request, expected, actual)))
         {
             return actual.Value.IsError ? null : Difference($"{request?.Name} is not refused", $"{request}", "(the router should refuse it)", actual);
         }
@@ -107,13 +108,16 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
         bool isSame = request is null
             ? expected.Text == actual.Text
             : ReplyComparison.Same(request, expected.Bytes, actual.Bytes)
-                || (expected.Bytes[0] == actual.Bytes[0] && SessionReplies.Essence(request, expected, single.Ids) == SessionReplies.Essence(request, actual, router.Ids));
-        return isSame ? null : Difference($"reply to {request?.Name}", request?.ToString() ?? "the end of a wait", expected, actual) with { IsDocumented = IsDocumented(request, actual) };
+                || (expected.Bytes[0] == actual.Bytes[0]
+                    && SessionReplies.Essence(request, expected, single.Ids) == SessionReplies.Essence(request, actual, router.Ids));
+        return isSame ? null : Difference($"reply to {request?.Name}", request?.ToString() ?? "the end of a wait", expected,
+            actual) with { IsDocumented = IsDocumented(request, actual) };
     }
 
     private bool IsDocumented(Request? request, Frame reply) =>
         (options.Disturbance != Disturbance.None && request?.Name == "EXEC" && Rules.HasWatched && reply.Value.IsNull)
-        || (options.HasRouter && Rules.HasReceivedNoAuth && single.HasLostPassword && (reply.Text.StartsWith("-NOAUTH", StringComparison.Ordinal) || reply.Text.Contains("unauthenticated", StringComparison.Ordinal)))
+        || (options.HasRouter && Rules.HasReceivedNoAuth && single.HasLostPassword
+            && (reply.Text.StartsWith("-NOAUTH", StringComparison.Ordinal) || reply.Text.Contains("unauthenticated", StringComparison.Ordinal)))
         || (options.Disturbance == Disturbance.Handovers && request?.Name == "WAIT" && reply.Text.StartsWith("-UNKNOWNOUTCOME", StringComparison.Ordinal))
         || (options.Disturbance == Disturbance.Crashes && reply.Value.IsError && reply.Value.Text.Split(' ')[0] is "UNKNOWNOUTCOME" or "TRYAGAIN");
 

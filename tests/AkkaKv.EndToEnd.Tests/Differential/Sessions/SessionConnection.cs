@@ -38,7 +38,8 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
     /// <summary>Sends a pipeline in pieces that are cut anywhere, and some of its requests in the inline form.</summary>
     public void SendInPieces(IEnumerable<Request> requests, Random random)
     {
-        byte[] bytes = [.. requests.SelectMany(request => random.Next(10) == 0 && IsPlainText(request) ? Encoding.Latin1.GetBytes($"{request}\r\n") : Encode([request]))];
+        byte[] bytes =
+            [.. requests.SelectMany(request => random.Next(10) == 0 && IsPlainText(request) ? Encoding.Latin1.GetBytes($"{request}\r\n") : Encode([request]))];
         int start = 0;
         foreach (int cut in Enumerable.Range(0, random.Next(2) * random.Next(1, 5)).Select(_ => random.Next(bytes.Length + 1)).Order())
         {

@@ -31,7 +31,8 @@ internal static class SessionReplies
             "CLIENT ID" or "CLIENT GETREDIR" => ids.NameOf(value.Integer),
             "CLIENT TRACKINGINFO" => $"{value[1]} {ids.NameOf(value[3].Integer)} {Sorted(value[5])}",
             "UNSUBSCRIBE" or "PUNSUBSCRIBE" or "SUNSUBSCRIBE" when value.Items.Count == 3 => $"{value[0]} {value[1].IsNull} {value[2]}",
-            _ when request.Name == "HELLO" => string.Join(' ', value.Items.Chunk(2).Where(pair => pair[0].Text is not ("id" or "version" or "modules")).Select(pair => $"{pair[0]}={pair[^1]}")),
+            _ when request.Name == "HELLO" => string.Join(
+                ' ', value.Items.Chunk(2).Where(pair => pair[0].Text is not ("id" or "version" or "modules")).Select(pair => $"{pair[0]}={pair[^1]}")),
             _ when line == "CLIENT INFO" || line.StartsWith("CLIENT LIST", StringComparison.Ordinal) => Clients(value.Text, ids),
             _ when request.Name == "PUBSUB" && line.Contains("CHANNELS", StringComparison.Ordinal) => Sorted(value),
             _ => reply.Text,
@@ -40,7 +41,8 @@ internal static class SessionReplies
 
     private static string Sorted(RespValue list) => string.Join(' ', list.Items.Select(item => item.Text).Order(StringComparer.Ordinal));
 
-    private static string Clients(string lines, ClientIds ids) => string.Join(' ', lines.Split(' ', '\n').Select(field => field.Split('=')).Select(field => field switch
+    private static string Clients(string lines, ClientIds ids) =>
+        string.Join(' ', lines.Split(' ', '\n').Select(field => field.Split('=')).Select(field => field switch
     {
         ["redir", var id] => $"redir={ids.NameOf(long.Parse(id, CultureInfo.InvariantCulture))}",
         ["flags", var flags] => $"flags={string.Concat(flags.Where("PtB".Contains).Order())}",

@@ -1,10 +1,14 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>Plays one session at a single server and at a router. The single server gets each turn first, request by request, which shows each request's effect on every connection. The router then gets the turn as one pipeline, and must have the same effects.</summary>
+/// <summary>
+/// Plays one session at a single server and at a router. The single server gets each turn first, request by request, which shows each request's effect on every
+/// connection. The router then gets the turn as one pipeline, and must have the same effects.
+/// </summary>
 internal sealed class SessionRun(ISessionServer singleServer, ISessionServer routerServer, SessionOptions options) : IDisposable
 {
     /// <summary>Broadcast invalidations leave at the end of a pipeline, and these commands decide whether they still reach a connection.</summary>
-    private static readonly string[] ChangeDelivery = ["RESET", "QUIT", "HELLO", "SUBSCRIBE", "UNSUBSCRIBE", "PSUBSCRIBE", "PUNSUBSCRIBE", "SSUBSCRIBE", "SUNSUBSCRIBE"];
+    private static readonly string[] ChangeDelivery = ["RESET", "QUIT", "HELLO", "SUBSCRIBE", "UNSUBSCRIBE", "PSUBSCRIBE", "PUNSUBSCRIBE", "SSUBSCRIBE",
+        "SUNSUBSCRIBE"];
 
     private static readonly Request Unknown = Request.Of("REFUSED");
 
@@ -199,5 +203,6 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
 
     private SessionDifference OfObserver(string subject, string expected, string actual) => new(
         subject, $"{subject}\n  single server: {expected}\n  router:        {actual}",
-        options.Disturbance == Disturbance.Crashes && ((string[])["no reply", "-TRYAGAIN", "-UNKNOWNOUTCOME"]).Any(text => actual.Contains(text, StringComparison.Ordinal)));
+        options.Disturbance == Disturbance.Crashes && ((string[])["no reply", "-TRYAGAIN", "-UNKNOWNOUTCOME"])
+            .Any(text => actual.Contains(text, StringComparison.Ordinal)));
 }

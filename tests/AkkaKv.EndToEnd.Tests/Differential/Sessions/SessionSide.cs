@@ -52,7 +52,8 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
     {
         List<Frame> replies = Ask(
             "INFO clients", $"CLIENT LIST ID {string.Join(' ', Ids.All.Append(int.MaxValue).Select(id => id.ToString(CultureInfo.InvariantCulture)))}",
-            $"PUBSUB NUMSUB {string.Join(' ', PushScenarios.Channels)}", $"PUBSUB SHARDNUMSUB {string.Join(' ', PushScenarios.ShardChannels)}", "PUBSUB NUMPAT", "DBSIZE",
+            $"PUBSUB NUMSUB {string.Join(' ', PushScenarios.Channels)}", $"PUBSUB SHARDNUMSUB {string.Join(' ', PushScenarios.ShardChannels)}",
+            "PUBSUB NUMPAT", "DBSIZE",
             $"MGET {string.Join(' ', LoginScenarios.LastWords)}");
         return replies is [var info, var clients, .. var others]
             ? $"{info.Text.Split("\r\n").FirstOrDefault(line => line.StartsWith("blocked_clients:", StringComparison.Ordinal))}, "

@@ -40,5 +40,7 @@ internal sealed record SessionStep(IReadOnlyList<Request> Requests, ConnectionEn
 
     /// <summary>One line for each turn: the client, and its pipeline as it can be typed into redis-cli.</summary>
     public static string Print(IEnumerable<SessionStep> steps) => string.Join('\n', steps.GroupBy(step => step.Turn).Select(turn =>
-        $"  {turn.First().Client}: {string.Join(" | ", turn.SelectMany(step => step.Requests))}{(turn.Last().Ending == ConnectionEnding.None ? "" : $" [{turn.Last().Ending}]")}"));
+        $"  {turn.First().Client}: "
+            + $"{string.Join(" | ",
+                turn.SelectMany(step => step.Requests))}{(turn.Last().Ending == ConnectionEnding.None ? "" : $" [{turn.Last().Ending}]")}"));
 }

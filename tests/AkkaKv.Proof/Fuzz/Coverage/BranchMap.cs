@@ -4,7 +4,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Proof.Fuzz.Coverage;
 
-/// <summary>Which branches of the instrumented assemblies were taken, and about how often: an input that does something new is worth changing further.</summary>
+/// <summary>
+/// Which branches of the instrumented assemblies were taken, and about how often: an input that does something new is worth changing further.
+/// </summary>
 internal sealed unsafe class BranchMap
 {
     private const int Size = 1 << 16;

@@ -6,7 +6,8 @@ namespace AkkaKv.Proof.Fuzz.Coverage;
 internal sealed class InstrumentedCopy : IDisposable
 {
     private static readonly string[] Instrumented =
-        ["AkkaKv.Protocol", "AkkaKv.Persistence", "AkkaKv.Replication", "AkkaKv.Sentinel", "AkkaKv.Commands", "AkkaKv.Scripting", "AkkaKv.Network", "AkkaKv.Hocon", "AkkaKv.Node", "AkkaKv.Actors", "AkkaKv.Backup", "AkkaKv.Search"];
+        ["AkkaKv.Protocol", "AkkaKv.Persistence", "AkkaKv.Replication", "AkkaKv.Sentinel", "AkkaKv.Commands", "AkkaKv.Scripting", "AkkaKv.Network",
+            "AkkaKv.Hocon", "AkkaKv.Node", "AkkaKv.Actors", "AkkaKv.Backup", "AkkaKv.Search"];
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("akkakv-fuzz-");
 
@@ -23,7 +24,8 @@ internal sealed class InstrumentedCopy : IDisposable
             Fuzzer.Instrument(Path.Combine(_directory.FullName, $"{name}.dll"), _ => true, Options.Value);
         }
 
-        Fuzzer.Instrument(Path.Combine(_directory.FullName, "AkkaKv.Keyspace.dll"), type => type.Contains("AkkaKv.Keyspace.Values.", StringComparison.Ordinal), Options.Value);
+        Fuzzer.Instrument(Path.Combine(_directory.FullName, "AkkaKv.Keyspace.dll"), type => type.Contains("AkkaKv.Keyspace.Values.", StringComparison.Ordinal),
+            Options.Value);
     }
 
     /// <summary>Where a file of this program is in the copy.</summary>

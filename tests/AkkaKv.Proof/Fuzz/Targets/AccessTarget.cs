@@ -10,8 +10,10 @@ internal sealed class AccessTarget : IFuzzTarget
     public const string TargetName = "acl";
 
     private static readonly string[] Parts =
-        ["on", "off", "nopass", "resetpass", "reset", "allkeys", "resetkeys", "allchannels", "resetchannels", "+@all", "-@all", "+get", "-get", "+@read", "-@dangerous", "+config|get", "-config|set",
-            "+client|kill", "~*", "~app:*", "%R~r:*", "%W~w:*", "%RW~x", "&*", "&ch:*", ">secret", "<secret", "#" + Hash, "!" + Hash, "(+get ~a*)", "(%R~b -@all +@read)", "clearselectors",
+        ["on", "off", "nopass", "resetpass", "reset", "allkeys", "resetkeys", "allchannels", "resetchannels", "+@all", "-@all", "+get", "-get", "+@read",
+            "-@dangerous", "+config|get", "-config|set",
+            "+client|kill", "~*", "~app:*", "%R~r:*", "%W~w:*", "%RW~x", "&*", "&ch:*", ">secret", "<secret", "#" + Hash, "!" + Hash, "(+get ~a*)",
+            "(%R~b -@all +@read)", "clearselectors",
             "sanitize-payload", "skip-sanitize-payload", "+select|0", "+@scripting", "nocommands", "allcommands"];
 
     private const string Hash = "c3ab8ff13720e8ad9047dd39466b3c8974e592c2fa383d4a3960714caef0c4f2";
@@ -23,7 +25,8 @@ internal sealed class AccessTarget : IFuzzTarget
     public IReadOnlyList<string> Words => [.. Parts, " ", "(", ")", "user x ", "\n", "%", "|", "@", "\0"];
 
     /// <inheritdoc/>
-    public byte[] Generate(Random random) => Encoding.Latin1.GetBytes(string.Join(' ', Enumerable.Range(0, random.Next(1, 9)).Select(_ => Parts[random.Next(Parts.Length)])));
+    public byte[] Generate(Random random) =>
+        Encoding.Latin1.GetBytes(string.Join(' ', Enumerable.Range(0, random.Next(1, 9)).Select(_ => Parts[random.Next(Parts.Length)])));
 
     /// <inheritdoc/>
     public void Run(byte[] input)
@@ -39,7 +42,8 @@ internal sealed class AccessTarget : IFuzzTarget
         }
 
         // A pattern that ends with a parenthesis cannot be written in a selector, because it would close the selector. Redis has the same limit.
-        if (user.Selectors.SelectMany(selector => selector.Keys.Select(keys => keys.Pattern).Concat(selector.Channels)).Any(pattern => pattern is [.., (byte)')']))
+        if (user.Selectors.SelectMany(selector => selector.Keys.Select(keys => keys.Pattern).Concat(selector.Channels))
+            .Any(pattern => pattern is [.., (byte)')']))
         {
             return;
         }

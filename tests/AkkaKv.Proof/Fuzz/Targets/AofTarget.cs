@@ -8,13 +8,16 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Append-only files as replayed at startup, and manifests. Truncating a file at the end of its valid prefix must give a valid file with the same keys.</summary>
+/// <summary>
+/// Append-only files as replayed at startup, and manifests. Truncating a file at the end of its valid prefix must give a valid file with the same keys.
+/// </summary>
 internal sealed class AofTarget : IFuzzTarget
 {
     public const string TargetName = "aof";
 
     private readonly IDiskFile _file =
-        SystemDisk.Instance.Open(Path.Combine(Path.GetTempPath(), $"akkakv-fuzz-aof-{Environment.ProcessId}"), FileMode.Create, FileAccess.ReadWrite, FileShare.None, FileOptions.DeleteOnClose);
+        SystemDisk.Instance.Open(Path.Combine(Path.GetTempPath(), $"akkakv-fuzz-aof-{Environment.ProcessId}"), FileMode.Create, FileAccess.ReadWrite,
+            FileShare.None, FileOptions.DeleteOnClose);
 
     /// <inheritdoc/>
     public string Name => TargetName;
@@ -22,7 +25,8 @@ internal sealed class AofTarget : IFuzzTarget
     /// <inheritdoc/>
     public IReadOnlyList<string> Words =>
     [
-        "*1\r\n$5\r\nMULTI\r\n", "*1\r\n$4\r\nEXEC\r\n", "*2\r\n$6\r\nSELECT\r\n$1\r\n3\r\n", "#TS:1700000000\r\n", "*3\r\n", "$3\r\n", "$0\r\n\r\n", "$536870912\r\n", "*1048576\r\n", "\r\n", "\0\0\0\0",
+        "*1\r\n$5\r\nMULTI\r\n", "*1\r\n$4\r\nEXEC\r\n", "*2\r\n$6\r\nSELECT\r\n$1\r\n3\r\n", "#TS:1700000000\r\n", "*3\r\n", "$3\r\n", "$0\r\n\r\n",
+        "$536870912\r\n", "*1048576\r\n", "\r\n", "\0\0\0\0",
         "*1\r\n$7\r\nDISCARD\r\n", "file a.1.base.rdb seq 1 type b\n", "file \"a b\" seq 2 type i\n", "startoffset 5",
     ];
 
@@ -31,7 +35,8 @@ internal sealed class AofTarget : IFuzzTarget
     {
         if (random.Next(8) == 0)
         {
-            return Encoding.Latin1.GetBytes($"file appendonly.aof.{random.Next(5)}.base.rdb seq {random.Next(5)} type b\nfile appendonly.aof.{random.Next(5)}.incr.aof seq {random.Next(5)} type i\n");
+            return Encoding.Latin1.GetBytes($"file appendonly.aof.{random.Next(5)}.base.rdb seq {random.Next(5)} type b\nfile "
+                + $"appendonly.aof.{random.Next(5)}.incr.aof seq {random.Next(5)} type i\n");
         }
 
         var text = new StringBuilder();

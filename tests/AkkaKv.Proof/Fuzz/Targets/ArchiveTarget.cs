@@ -5,7 +5,9 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>The manifest of an archive, behind a right checksum. It is refused, or it names only files in the archive and can be written and read again.</summary>
+/// <summary>
+/// The manifest of an archive, behind a right checksum. It is refused, or it names only files in the archive and can be written and read again.
+/// </summary>
 internal sealed class ArchiveTarget : IFuzzTarget
 {
     public const string TargetName = "archive";
@@ -14,7 +16,8 @@ internal sealed class ArchiveTarget : IFuzzTarget
     public string Name => TargetName;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Words => ["null", "[]", "{}", "\"\"", "-1", "1e9", "9223372036854775807", "../", "/", "\\\\", "\\n", "\\ud800", "_", "16384", "\"pages\":[],", "\"rows\":[[]],"];
+    public IReadOnlyList<string> Words =>
+        ["null", "[]", "{}", "\"\"", "-1", "1e9", "9223372036854775807", "../", "/", "\\\\", "\\n", "\\ud800", "_", "16384", "\"pages\":[],", "\"rows\":[[]],"];
 
     /// <inheritdoc/>
     public byte[] Generate(Random random)
@@ -22,9 +25,12 @@ internal sealed class ArchiveTarget : IFuzzTarget
         string id = ArchiveNames.ChainId(ArchiveNames.Follower, ArchiveNames.Serial(1, random.Next()), "0123abcd");
         var file = new StoredFile($"{ArchiveNames.Serial(1, 2)}.resp", random.Next(1, 100), "00");
         PageLink[] pages = random.Next(2) == 0 ? [] : [new PageLink(file, 0, 1, 2)];
-        var chain = new StoredChain(id, "shard", 0, file, new StreamPosition("id", file.Bytes, 0), new(pages, [new LogSegment(0, file)]), new([], [new DatabaseEvent("FLUSHDB", 0, 1, "", [0])]));
-        RestorePoint[] points = [.. Enumerable.Range(0, random.Next(4)).Select(i => new RestorePoint(i, [new ShardPosition(id, i, SlotSet.All)], i > 0, [$"user {i / 2}"]))];
-        var manifest = new Manifest(1, 1, "0123abcd", "", new(pages, points), new([], [new RestorePeriod(0, 1, 1)]), [chain], new([], random.Next(2) == 0 ? [] : [chain]));
+        var chain = new StoredChain(id, "shard", 0, file, new StreamPosition("id", file.Bytes, 0), new(pages, [new LogSegment(0, file)]),
+            new([], [new DatabaseEvent("FLUSHDB", 0, 1, "", [0])]));
+        RestorePoint[] points =
+            [.. Enumerable.Range(0, random.Next(4)).Select(i => new RestorePoint(i, [new ShardPosition(id, i, SlotSet.All)], i > 0, [$"user {i / 2}"]))];
+        var manifest = new Manifest(
+            1, 1, "0123abcd", "", new(pages, points), new([], [new RestorePeriod(0, 1, 1)]), [chain], new([], random.Next(2) == 0 ? [] : [chain]));
         return Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(ManifestJson.Write(manifest)).Split(',', 2)[1]);
     }
 

@@ -4,7 +4,9 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Payloads of RESTORE: refused without a trace, or a value that can be used, dumped and restored to the same, and that gives all its memory back.</summary>
+/// <summary>
+/// Payloads of RESTORE: refused without a trace, or a value that can be used, dumped and restored to the same, and that gives all its memory back.
+/// </summary>
 internal sealed class DumpTarget : IFuzzTarget
 {
     public const string TargetName = "dump";
@@ -20,7 +22,8 @@ internal sealed class DumpTarget : IFuzzTarget
     public string Name => TargetName;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Words => ["\x0b\0", "\xff", "\x80\xFF\xFF\xFF\xFF", "\x81\0\0\0\0\xFF\xFF\xFF\xFF", "\xC3\x05\x05", "\x02\0\0\0", "\x04\0\0\0", "\x08\0\0\0"];
+    public IReadOnlyList<string> Words =>
+        ["\x0b\0", "\xff", "\x80\xFF\xFF\xFF\xFF", "\x81\0\0\0\0\xFF\xFF\xFF\xFF", "\xC3\x05\x05", "\x02\0\0\0", "\x04\0\0\0", "\x08\0\0\0"];
 
     /// <inheritdoc/>
     public byte[] Generate(Random random)

@@ -28,7 +28,8 @@ internal sealed class FilterTarget : IFuzzTarget
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Words =>
-        ["\0\0\0\0\0\0\0\0", "\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF", "\x02\0", "\x02\x81\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF", "\0\0\0\0\0\0\xF8\x7F", "\x01\0\0\0\0\0\0\0"];
+        ["\0\0\0\0\0\0\0\0", "\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF", "\x02\0", "\x02\x81\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF", "\0\0\0\0\0\0\xF8\x7F",
+            "\x01\0\0\0\0\0\0\0"];
 
     private static ReadOnlySpan<byte> Key => "key"u8;
 
@@ -147,7 +148,8 @@ internal sealed class FilterTarget : IFuzzTarget
         {
             Database.CreateBloom(Key, input).Overwrite(bits - 1, input.AsSpan(0, 1));
         }
-        else if (input.Length == CuckooHeader.Length && MemoryMarshal.Read<CuckooHeader>(input) is var header && header.Measure() is > 0 and <= BytesMax and var slots)
+        else if (input.Length == CuckooHeader.Length && MemoryMarshal.Read<CuckooHeader>(input) is var header
+            && header.Measure() is > 0 and <= BytesMax and var slots)
         {
             Database.CreateCuckoo(Key, header).Overwrite(slots - 1, input.AsSpan(0, 1));
         }

@@ -5,7 +5,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Messages between sentinels, ours and Redis's on <c>__sentinel__:hello</c>. Each is refused, or decodes to a value that survives a round trip. The first byte chooses the kind.</summary>
+/// <summary>
+/// Messages between sentinels, ours and Redis's on <c>__sentinel__:hello</c>. Each is refused, or decodes to a value that survives a round trip. The first byte
+/// chooses the kind.
+/// </summary>
 internal sealed class HelloTarget : IFuzzTarget
 {
     public const string TargetName = "hello";
@@ -21,14 +24,16 @@ internal sealed class HelloTarget : IFuzzTarget
     public string Name => TargetName;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Words => ["mymaster", "\x08mymaster", "\xFF\xFF\xFF\xFF\x07", "\xFF\xFF\xFF\xFF\x0F", "\x80\x80\x80\x80\x80", "\0\0\0\0", "127.0.0.1", ",", "127.0.0.1,26379,", "mymaster,127.0.0.1,6379,0"];
+    public IReadOnlyList<string> Words => ["mymaster", "\x08mymaster", "\xFF\xFF\xFF\xFF\x07", "\xFF\xFF\xFF\xFF\x0F", "\x80\x80\x80\x80\x80", "\0\0\0\0",
+        "127.0.0.1", ",", "127.0.0.1,26379,", "mymaster,127.0.0.1,6379,0"];
 
     /// <inheritdoc/>
     public byte[] Generate(Random random)
     {
         if (random.Next(4) == 0)
         {
-            string greeting = $"127.0.0.1,{random.Next(70_000)},{new string('a', 40)},{random.Next()},mymaster,10.0.0.1,{random.Next(70_000)},{random.NextInt64()}";
+            string greeting =
+                $"127.0.0.1,{random.Next(70_000)},{new string('a', 40)},{random.Next()},mymaster,10.0.0.1,{random.Next(70_000)},{random.NextInt64()}";
             return [(byte)Manifests.Length, .. Encoding.Latin1.GetBytes(greeting)];
         }
         (object message, string manifest) = WireMessages.Examples(random).ElementAt(random.Next(Manifests.Length));

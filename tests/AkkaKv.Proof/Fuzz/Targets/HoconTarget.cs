@@ -13,7 +13,8 @@ internal sealed class HoconTarget : IFuzzTarget
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Words =>
-        ["{", "}", "[", "]", "${", "${?", "}", "+=", "=", ":", ",", "\"", "\"\"\"", "#", "//", "include", "a.b.c", "\\u0041", "\n", "null", "true", "10s", "5mb", "${a}", "a = ${a}x", "."];
+        ["{", "}", "[", "]", "${", "${?", "}", "+=", "=", ":", ",", "\"", "\"\"\"", "#", "//", "include", "a.b.c", "\\u0041", "\n", "null", "true", "10s",
+            "5mb", "${a}", "a = ${a}x", "."];
 
     /// <inheritdoc/>
     public byte[] Generate(Random random)

@@ -10,7 +10,8 @@ internal sealed class JsonPathTarget : IFuzzTarget
 {
     public const string TargetName = "jsonpath";
 
-    private static readonly string[] Steps = [".a", ".b", ".s", "['a','s']", "[\"q\\\"\"]", "[0]", "[-1]", "[1,0,1]", "[1:]", "[:-1:2]", ".*", "[*]", "..a", "..*", "..[0]"];
+    private static readonly string[] Steps = [".a", ".b", ".s", "['a','s']", "[\"q\\\"\"]", "[0]", "[-1]", "[1,0,1]", "[1:]", "[:-1:2]", ".*", "[*]", "..a",
+        "..*", "..[0]"];
     private static readonly string[] Literals = ["1", "-2.5", "'x'", "'^[[:alpha:]]{1,2}$'", "true", "null", "18446744073709551615"];
     private static readonly string[] Comparisons = ["==", "!=", "<", "<=", ">", ">=", "=~"];
 
@@ -37,7 +38,8 @@ internal sealed class JsonPathTarget : IFuzzTarget
     public string Name => TargetName;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Words => [.. Steps, .. Literals, .. Comparisons, "$", "@", "[?", "(", ")", "]", "&&", "||", " ", "\\", "'", "(?m)", "(?P<n>", "{99}"];
+    public IReadOnlyList<string> Words =>
+        [.. Steps, .. Literals, .. Comparisons, "$", "@", "[?", "(", ")", "]", "&&", "||", " ", "\\", "'", "(?m)", "(?P<n>", "{99}"];
 
     /// <inheritdoc/>
     public byte[] Generate(Random random) => Encoding.UTF8.GetBytes((random.Next(4) == 0 ? "" : "$") + Path(random, filters: 2));
@@ -74,7 +76,8 @@ internal sealed class JsonPathTarget : IFuzzTarget
             ReadOnlySpan<int> location = matches.LocationOf(match);
             _named.Clear();
             _named.Add(editor.Root, location);
-            if (!editor.At(location).DeepEquals(matches[match]) || !_named.TryFind(0, editor.Root, found, out int depth) || !location.SequenceEqual(found[..depth]))
+            if (!editor.At(location).DeepEquals(matches[match]) || !_named.TryFind(0, editor.Root, found, out int depth)
+                || !location.SequenceEqual(found[..depth]))
             {
                 throw new FuzzFindingException($"the location of match {match} leads elsewhere");
             }
@@ -91,6 +94,7 @@ internal sealed class JsonPathTarget : IFuzzTarget
     {
         0 => $"{Condition(random, 0)} {(random.Next(2) == 0 ? "&&" : "||")} {Condition(random, 0)}",
         1 => "@" + Path(random, filters),
-        _ => $"@{Path(random, filters)}{Comparisons[random.Next(Comparisons.Length)]}{(random.Next(3) == 0 ? "$" + Path(random, 0) : Literals[random.Next(Literals.Length)])}",
+        _ => $"@{Path(random,
+            filters)}{Comparisons[random.Next(Comparisons.Length)]}{(random.Next(3) == 0 ? "$" + Path(random, 0) : Literals[random.Next(Literals.Length)])}",
     };
 }

@@ -10,7 +10,8 @@ using AkkaKv.Tests.Keyspace.Json;
 namespace AkkaKv.Proof.Fuzz.Targets;
 
 /// <summary>
-/// JSON documents. As text, an input must mean what System.Text.Json says. As the CBOR of a RESTORE payload, it is refused or gives a document whose text is valid.
+/// JSON documents. As text, an input must mean what System.Text.Json says. As the CBOR of a RESTORE payload, it is refused or gives a document whose text is
+/// valid.
 /// </summary>
 internal sealed class JsonTextTarget : IFuzzTarget
 {
@@ -27,7 +28,8 @@ internal sealed class JsonTextTarget : IFuzzTarget
     public string Name => TargetName;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Words => ["{\"a\":", "\"a\":1,", "[[", "]]", "null", "-0", "1e308", ".5", "\\ud83d", "\\ude00", "\\u0000", "\xD8\x55\x44", "\xD8\x40\x41", "\xDA\0\x01\0\0\x42"];
+    public IReadOnlyList<string> Words =>
+        ["{\"a\":", "\"a\":1,", "[[", "]]", "null", "-0", "1e308", ".5", "\\ud83d", "\\ude00", "\\u0000", "\xD8\x55\x44", "\xD8\x40\x41", "\xDA\0\x01\0\0\x42"];
 
     /// <inheritdoc/>
     public byte[] Generate(Random random)
@@ -47,7 +49,8 @@ internal sealed class JsonTextTarget : IFuzzTarget
     public void Run(byte[] input)
     {
         Compare(input);
-        byte[] payload = [.. CborHead, (byte)(input.Length >> 24), (byte)(input.Length >> 16), (byte)(input.Length >> 8), (byte)input.Length, .. input, 0, 10, .. new byte[9]];
+        byte[] payload = [.. CborHead, (byte)(input.Length >> 24), (byte)(input.Length >> 16), (byte)(input.Length >> 8), (byte)input.Length, .. input, 0, 10,
+            .. new byte[9]];
         if (!DumpPayload.TryLoad(payload, _store[0], "key"u8))
         {
             return;

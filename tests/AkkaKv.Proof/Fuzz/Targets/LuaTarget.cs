@@ -5,7 +5,8 @@ using AkkaKv.Scripting.Runtime;
 namespace AkkaKv.Proof.Fuzz.Targets;
 
 /// <summary>
-/// Scripts at the sandbox's edge: they end or are ended, take no more memory than they may, crash nothing, and leave the globals of the next script as they were.
+/// Scripts at the sandbox's edge: they end or are ended, take no more memory than they may, crash nothing, and leave the globals of the next script as they
+/// were.
 /// </summary>
 internal sealed class LuaTarget : IFuzzTarget, IScriptHost
 {
@@ -26,15 +27,24 @@ internal sealed class LuaTarget : IFuzzTarget, IScriptHost
         """;
 
     private static readonly string[] Calls =
-        ["string.rep('ab', 1e7)", "string.rep('a', -1)", "string.format('%99.99f', 1e308)", "string.format('%s %d %q', 'a', 1, 'b\\0c')", "string.find(('a'):rep(30), ('a?'):rep(5) .. 'b')",
-            "string.gsub('abc', '%w', '%0%0')", "string.byte('abc', -10, 10)", "string.char(0, 255)", "table.concat({1, 2, 3}, ',', 1, 3)", "table.concat({}, 'x', 1, 1e9)", "unpack({}, 1, 1e7)",
-            "select(-1, 1, 2)", "setmetatable({}, {__index = function(t, k) return t[k] end}).x", "setmetatable(_G, {})", "rawset(_G, 'x', 1)", "getmetatable('').__index", "loadstring('return 1')()",
-            "loadstring(string.dump and 'x' or 'return ...')", "load(function() return nil end)", "coroutine.wrap(function() coroutine.yield(1) end)()", "pcall(error, {err = 'x'})", "pcall(pcall, pcall)",
-            "xpcall(function() error('x') end, function(e) return e end)", "error(setmetatable({}, {__tostring = error}))", "collectgarbage('count')", "newproxy and newproxy(true)", "tostring(setmetatable({}, {__tostring = function() return 1 end}))",
-            "redis.call('GET', 'k')", "redis.pcall('NOPE')", "redis.error_reply('x')", "redis.status_reply('y')", "redis.sha1hex('z')", "redis.log(redis.LOG_WARNING, 'w')", "redis.setresp(3)", "redis.call()", "redis.acl_check_cmd('GET', 'a')",
-            "cjson.decode('[1,{\"a\":null}]')", "cjson.decode(('['):rep(1000))", "cjson.encode({1, 2, {a = 1}})", "cjson.encode({[1e9] = 1})", "cmsgpack.unpack('\\145\\1')", "cmsgpack.unpack('\\221\\255\\255\\255\\255')",
-            "cmsgpack.pack({1, 'a', {b = 2}})", "struct.unpack('>I4', '\\0\\0\\0\\1')", "struct.pack('i99', 1)", "struct.unpack('s', 'abc')", "struct.size('!8bI')", "bit.band(1e18, 3)", "bit.tohex(-1, -8)", "bit.lshift(1, 99)",
-            "math.random(0)", "math.random(1, 1e300)", "math.randomseed(0/0)", "os.clock()", "#KEYS + #ARGV", "tonumber('0x' .. ('f'):rep(40))", "tonumber('10', 36)", "1/0", "2^1024", "-(0/0)", "1e15 .. ''", "10 % 0"];
+        ["string.rep('ab', 1e7)", "string.rep('a', -1)", "string.format('%99.99f', 1e308)", "string.format('%s %d %q', 'a', 1, 'b\\0c')",
+            "string.find(('a'):rep(30), ('a?'):rep(5) .. 'b')",
+            "string.gsub('abc', '%w', '%0%0')", "string.byte('abc', -10, 10)", "string.char(0, 255)", "table.concat({1, 2, 3}, ',', 1, 3)",
+            "table.concat({}, 'x', 1, 1e9)", "unpack({}, 1, 1e7)",
+            "select(-1, 1, 2)", "setmetatable({}, {__index = function(t, k) return t[k] end}).x", "setmetatable(_G, {})", "rawset(_G, 'x', 1)",
+            "getmetatable('').__index", "loadstring('return 1')()",
+            "loadstring(string.dump and 'x' or 'return ...')", "load(function() return nil end)", "coroutine.wrap(function() coroutine.yield(1) end)()",
+            "pcall(error, {err = 'x'})", "pcall(pcall, pcall)",
+            "xpcall(function() error('x') end, function(e) return e end)", "error(setmetatable({}, {__tostring = error}))", "collectgarbage('count')",
+            "newproxy and newproxy(true)", "tostring(setmetatable({}, {__tostring = function() return 1 end}))",
+            "redis.call('GET', 'k')", "redis.pcall('NOPE')", "redis.error_reply('x')", "redis.status_reply('y')", "redis.sha1hex('z')",
+            "redis.log(redis.LOG_WARNING, 'w')", "redis.setresp(3)", "redis.call()", "redis.acl_check_cmd('GET', 'a')",
+            "cjson.decode('[1,{\"a\":null}]')", "cjson.decode(('['):rep(1000))", "cjson.encode({1, 2, {a = 1}})", "cjson.encode({[1e9] = 1})",
+            "cmsgpack.unpack('\\145\\1')", "cmsgpack.unpack('\\221\\255\\255\\255\\255')",
+            "cmsgpack.pack({1, 'a', {b = 2}})", "struct.unpack('>I4', '\\0\\0\\0\\1')", "struct.pack('i99', 1)", "struct.unpack('s', 'abc')",
+            "struct.size('!8bI')", "bit.band(1e18, 3)", "bit.tohex(-1, -8)", "bit.lshift(1, 99)",
+            "math.random(0)", "math.random(1, 1e300)", "math.randomseed(0/0)", "os.clock()", "#KEYS + #ARGV", "tonumber('0x' .. ('f'):rep(40))",
+            "tonumber('10', 36)", "1/0", "2^1024", "-(0/0)", "1e15 .. ''", "10 % 0"];
 
     private readonly string _globals;
     private LuaRuntime _lua = null!;
@@ -52,7 +62,8 @@ internal sealed class LuaTarget : IFuzzTarget, IScriptHost
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Words =>
-        [.. Calls, "function", "end", "if ", " then ", "while true do ", "for i = 1, 10 do ", "repeat until ", "local x = ", "return ", "...", "[[", "]]", "--[[", "\\x", "goto ", "::a::", "//", "~", "..", "#", "nil", "{}", "_G", "(", ")", "\0"];
+        [.. Calls, "function", "end", "if ", " then ", "while true do ", "for i = 1, 10 do ", "repeat until ", "local x = ", "return ", "...", "[[", "]]",
+            "--[[", "\\x", "goto ", "::a::", "//", "~", "..", "#", "nil", "{}", "_G", "(", ")", "\0"];
 
     /// <inheritdoc/>
     public byte[] Generate(Random random)
@@ -66,13 +77,15 @@ internal sealed class LuaTarget : IFuzzTarget, IScriptHost
                 0 => $"local a = {call}\n",
                 1 => $"pcall(function() return {call} end)\n",
                 2 => $"for i = 1, {random.Next(1, 100)} do local b = {call} end\n",
-                3 => $"local t = setmetatable({{}}, {{__gc = function() {call.Split('(')[0]} = nil end, __index = function() return {call} end}}); local c = t.x\n",
+                3 => $"local t = setmetatable({{}}, {{__gc = function() {call.Split('(')[0]} = nil end, __index = function() return {call} end}}); "
+                    + $"local c = t.x\n",
                 4 => $"local co = coroutine.create(function(...) local d = {call}; coroutine.yield(d) end); coroutine.resume(co, 1); coroutine.resume(co)\n",
                 5 => $"x{random.Next(3)} = {call}\n",
                 _ => $"local e = tostring({call}) .. 'x'\n",
             });
         }
-        return Encoding.Latin1.GetBytes(text.Append(random.Next(2) == 0 ? $"return {Calls[random.Next(Calls.Length)]}" : "return {1, 'a', {ok = 'x'}}").ToString());
+        return Encoding.Latin1.GetBytes(
+            text.Append(random.Next(2) == 0 ? $"return {Calls[random.Next(Calls.Length)]}" : "return {1, 'a', {ok = 'x'}}").ToString());
     }
 
     /// <inheritdoc/>

@@ -7,7 +7,9 @@ using AkkaKv.Search.Text;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>A query of FT.SEARCH, in both dialects: refused, or a tree that keeps the promises on which matching relies. It is also split and stemmed as a text.</summary>
+/// <summary>
+/// A query of FT.SEARCH, in both dialects: refused, or a tree that keeps the promises on which matching relies. It is also split and stemmed as a text.
+/// </summary>
 internal sealed class QueryTarget : IFuzzTarget
 {
     public const string TargetName = "query";

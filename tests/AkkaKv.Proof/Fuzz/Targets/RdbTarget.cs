@@ -5,8 +5,8 @@ using AkkaKv.Persistence.Rdb;
 namespace AkkaKv.Proof.Fuzz.Targets;
 
 /// <summary>
-/// RDB files, whole and in two parts, loaded into a store. What is loaded can be read to the last byte, and written and loaded again gives the same data. Checksums are not
-/// compared, or else nothing behind them would be reached.
+/// RDB files, whole and in two parts, loaded into a store. What is loaded can be read to the last byte, and written and loaded again gives the same data.
+/// Checksums are not compared, or else nothing behind them would be reached.
 /// </summary>
 internal sealed class RdbTarget : IFuzzTarget
 {
@@ -18,7 +18,8 @@ internal sealed class RdbTarget : IFuzzTarget
     public string Name => TargetName;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Words => ["REDIS0010", "REDIS0009", "\xFA", "\xFB", "\xFC", "\xFD", "\xFE", "\xFF", "\xF5", "\xF7", "\x80\xFF\xFF\xFF\xFF", "\x81\0\0\0\0\xFF\xFF\xFF\xFF", "\xC3\x05\x05"];
+    public IReadOnlyList<string> Words => ["REDIS0010", "REDIS0009", "\xFA", "\xFB", "\xFC", "\xFD", "\xFE", "\xFF", "\xF5", "\xF7", "\x80\xFF\xFF\xFF\xFF",
+        "\x81\0\0\0\0\xFF\xFF\xFF\xFF", "\xC3\x05\x05"];
 
     /// <inheritdoc/>
     public byte[] Generate(Random random)

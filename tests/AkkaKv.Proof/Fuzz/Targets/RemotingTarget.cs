@@ -7,7 +7,10 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Remoting input: raw bytes from unauthenticated peers, and messages from authenticated ones. The first byte chooses a message layout or the port. A message is decoded, or refused with an exception that drops only that message. The port must keep working afterwards.</summary>
+/// <summary>
+/// Remoting input: raw bytes from unauthenticated peers, and messages from authenticated ones. The first byte chooses a message layout or the port. A message
+/// is decoded, or refused with an exception that drops only that message. The port must keep working afterwards.
+/// </summary>
 internal sealed class RemotingTarget : IFuzzTarget
 {
     public const string TargetName = "remoting";
@@ -24,7 +27,8 @@ internal sealed class RemotingTarget : IFuzzTarget
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Words =>
-        ["tcp://fuzz@127.0.0.1:1", "\x16\0tcp://fuzz@127.0.0.1:1", "AKKA\x02", "\xFF\xFF\xFF\xFF", "\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF\x7F", "/user/node", "\0\0\0\0", "\x01\0\0\0"];
+        ["tcp://fuzz@127.0.0.1:1", "\x16\0tcp://fuzz@127.0.0.1:1", "AKKA\x02", "\xFF\xFF\xFF\xFF", "\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF\x7F", "/user/node",
+            "\0\0\0\0", "\x01\0\0\0"];
 
     /// <inheritdoc/>
     public byte[] Generate(Random random)
@@ -33,7 +37,8 @@ internal sealed class RemotingTarget : IFuzzTarget
         if (layout == WireMessages.Layouts.Count)
         {
             // A length-prefixed frame. A connection's first frame names both ends, and the second proves knowledge of the secret.
-            byte[] hello = NodeHandshake.EncodeHello($"tcp://fuzz@127.0.0.1:{random.Next(10)}", $"tcp://fuzz@127.0.0.1:{(random.Next(2) == 0 ? _port : 1)}", new byte[32]);
+            byte[] hello = NodeHandshake.EncodeHello(
+                $"tcp://fuzz@127.0.0.1:{random.Next(10)}", $"tcp://fuzz@127.0.0.1:{(random.Next(2) == 0 ? _port : 1)}", new byte[32]);
             if (random.Next(2) == 0)
             {
                 hello = hello[..random.Next(1, hello.Length)];
@@ -46,7 +51,8 @@ internal sealed class RemotingTarget : IFuzzTarget
         {
             // Random bytes would not get past the first type's name.
             SentinelOutlook example = SentinelOutlook.Example;
-            var outlook = new SentinelOutlook([.. Enumerable.Repeat(example.Masters[0], random.Next(3))], [new EventOutlook(random.NextInt64(), "+sdown", new string('x', random.Next(300)))]);
+            var outlook = new SentinelOutlook([.. Enumerable.Repeat(example.Masters[0], random.Next(3))],
+                [new EventOutlook(random.NextInt64(), "+sdown", new string('x', random.Next(300)))]);
             return [(byte)layout, .. _system.Serialization.Serialize(outlook)];
         }
         byte[] address = [27, .. "akka.tcp://fuzz@127.0.0.1:1"u8, 1, 0, 0, 0];

@@ -15,7 +15,8 @@ internal sealed class ReplicationTarget : IFuzzTarget
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Words =>
-        ["+PONG\r\n", "+OK\r\n", $"+FULLRESYNC {Id} 420\r\n", "+CONTINUE\r\n", $"+CONTINUE {Id}\r\n", "$10\r\n", $"$EOF:{Id}\r\n", Id, "-LOADING x\r\n", "-NOMASTERLINK\r\n", "\n", "\r\n", "-ERR\r\n"];
+        ["+PONG\r\n", "+OK\r\n", $"+FULLRESYNC {Id} 420\r\n", "+CONTINUE\r\n", $"+CONTINUE {Id}\r\n", "$10\r\n", $"$EOF:{Id}\r\n", Id, "-LOADING x\r\n",
+            "-NOMASTERLINK\r\n", "\n", "\r\n", "-ERR\r\n"];
 
     /// <inheritdoc/>
     public byte[] Generate(Random random)

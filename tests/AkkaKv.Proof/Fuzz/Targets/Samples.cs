@@ -16,7 +16,8 @@ internal static class Samples
 {
     private const long FarAway = 1_900_000_000_000;
 
-    private static readonly RdbPreamble Preamble = new(RdbPreamble.CompatibleVersion, 1_700_000_000, 1_000_000, new RdbReplicationPosition(0, new string('a', 40), 420));
+    private static readonly RdbPreamble Preamble = new(
+        RdbPreamble.CompatibleVersion, 1_700_000_000, 1_000_000, new RdbReplicationPosition(0, new string('a', 40), 420));
 
     /// <summary>Values of every type; which ones decides <paramref name="random"/>.</summary>
     public static Store Store(Random random)

@@ -5,7 +5,9 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>The arguments of FT.CREATE and, behind a line feed, of FT.ALTER, with spaces between them: refused, or written and read again without a change.</summary>
+/// <summary>
+/// The arguments of FT.CREATE and, behind a line feed, of FT.ALTER, with spaces between them: refused, or written and read again without a change.
+/// </summary>
 internal sealed class SchemaTarget : IFuzzTarget
 {
     public const string TargetName = "schema";
@@ -49,7 +51,8 @@ internal sealed class SchemaTarget : IFuzzTarget
         }
 
         IndexDefinition copy = DefinitionParser.Parse(new OwnedArguments(DefinitionWriter.ToArguments(index)).View);
-        if (!copy.Fields.SequenceEqual(index.Fields) || !copy.Prefixes.SequenceEqual(index.Prefixes) || !(copy.StopWords ?? []).SequenceEqual(index.StopWords ?? [])
+        if (!copy.Fields.SequenceEqual(index.Fields) || !copy.Prefixes.SequenceEqual(index.Prefixes)
+            || !(copy.StopWords ?? []).SequenceEqual(index.StopWords ?? [])
             || index != copy with { Fields = index.Fields, Prefixes = index.Prefixes, StopWords = index.StopWords })
         {
             throw new FuzzFindingException("the written definition parses to another");

@@ -22,7 +22,8 @@ internal sealed class SketchTarget : IFuzzTarget
     public string Name => TargetName;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Words => ["\x02\0", "\x02\x01", "\x05\x01\0", "\xFF\xFF\xFF\xFF", "\xF0\x7F", "\xF8\x7F", "\xEF\x7F", "\xEF\xFF", "\xF0\x3F", "\x30\x43"];
+    public IReadOnlyList<string> Words =>
+        ["\x02\0", "\x02\x01", "\x05\x01\0", "\xFF\xFF\xFF\xFF", "\xF0\x7F", "\xF8\x7F", "\xEF\x7F", "\xEF\xFF", "\xF0\x3F", "\x30\x43"];
 
     private Database Database => _store[0];
 

@@ -25,7 +25,8 @@ internal sealed class VectorFilterTarget : IFuzzTarget
 
     /// <inheritdoc/>
     public byte[] Generate(Random random) =>
-        Encoding.UTF8.GetBytes($"{Expression(random, depth: 4)}\n{{{string.Join(", ", "abc".Select(name => $"\"{name}\": {Values[random.Next(Values.Length)]}"))}}}");
+        Encoding.UTF8.GetBytes(
+            $"{Expression(random, depth: 4)}\n{{{string.Join(", ", "abc".Select(name => $"\"{name}\": {Values[random.Next(Values.Length)]}"))}}}");
 
     /// <inheritdoc/>
     public void Run(byte[] input)

@@ -20,7 +20,8 @@ internal sealed class VectorSetTarget : IFuzzTarget
     public string Name => TargetName;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Words => ["\x02\0", "\x02\x01", "\x02\x02", "\x02\x10", "\x05\0", "\x02\x80\x01\0\0\x01", "\xFF\xFF\xFF\xFF", "\x80\x7F", "\xC0\x7F"];
+    public IReadOnlyList<string> Words =>
+        ["\x02\0", "\x02\x01", "\x02\x02", "\x02\x10", "\x05\0", "\x02\x80\x01\0\0\x01", "\xFF\xFF\xFF\xFF", "\x80\x7F", "\xC0\x7F"];
 
     private Database Database => _store[0];
 
@@ -29,7 +30,8 @@ internal sealed class VectorSetTarget : IFuzzTarget
     {
         Database.Remove("key"u8);
         int dimensions = random.Next(1, 5);
-        Database.CreateVectorSet("key"u8, new VectorSetShape(dimensions, (Quantization)random.Next(3), VectorSetShape.MMin, random.Next(4) == 0 ? dimensions + 1 : 0));
+        Database.CreateVectorSet(
+            "key"u8, new VectorSetShape(dimensions, (Quantization)random.Next(3), VectorSetShape.MMin, random.Next(4) == 0 ? dimensions + 1 : 0));
         for (int elements = random.Next(1, 12); elements > 0; elements--)
         {
             Add("key"u8, (byte)random.Next(256));
@@ -80,7 +82,8 @@ internal sealed class VectorSetTarget : IFuzzTarget
         }
     }
 
-    private static float[] VectorOf(VectorSetView set, byte number) => [.. Enumerable.Range(2, set.Shape.Dimensions).Select(index => (number * index % 7) - 3f)];
+    private static float[] VectorOf(VectorSetView set, byte number) =>
+        [.. Enumerable.Range(2, set.Shape.Dimensions).Select(index => (number * index % 7) - 3f)];
 
     private byte[] Dump(ReadOnlySpan<byte> key) => DumpPayload.Create(Database.Find(key), compress: false).ToArray();
 

@@ -49,7 +49,8 @@ internal static class WireMessages
         string text = new((char)random.Next(32, 500), random.Next(0, 50));
         var address = new HostPort(random.Next(2) == 0 ? "127.0.0.1" : text, random.Next(65536));
         yield return (new SentinelHello(
-            "mymaster", text, address, random.NextInt64(), address, random.NextInt64(), random.Next(2) == 0, text, random.Next(), FailoverPhase.Leading, random.Next())
+            "mymaster", text, address, random.NextInt64(), address, random.NextInt64(), random.Next(2) == 0, text, random.Next(), FailoverPhase.Leading,
+            random.Next())
         {
             Replicas = new AddressSet([address, new HostPort(text, random.Next())]),
         }, "sentinel-hello/3");

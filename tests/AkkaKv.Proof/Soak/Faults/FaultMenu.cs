@@ -17,14 +17,16 @@ namespace AkkaKv.Proof.Soak.Faults;
 internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnlyList<string> chosen, bool hasQuorum)
 {
     /// <summary>The names of all faults.</summary>
-    public static readonly IReadOnlyList<string> Names = ["kill", "kill-master", "pause", "cut", "drop", "drop-one-way", "isolate", "delay", "failover", "config", "disk-full", "clock", "kill-data"];
+    public static readonly IReadOnlyList<string> Names = ["kill", "kill-master", "pause", "cut", "drop", "drop-one-way", "isolate", "delay", "failover",
+        "config", "disk-full", "clock", "kill-data"];
 
     private static readonly HashSet<string> OfLinks = ["cut", "drop", "drop-one-way", "isolate", "delay"];
 
     private static readonly (string Name, string[] Values)[] Settings =
     [
         ("hz", ["10", "50", "100"]), ("repl-backlog-size", ["16mb", "1mb", "64mb"]), ("maxmemory-samples", ["5", "10"]),
-        ("save", ["", "60 1000"]), ("appendonly", ["yes", "yes", "no"]), ("appendfsync", ["everysec", "always"]), ("activedefrag", ["yes", "no"]), ("repl-ping-replica-period", ["1", "10"]),
+        ("save", ["", "60 1000"]), ("appendonly", ["yes", "yes", "no"]), ("appendfsync", ["everysec", "always"]), ("activedefrag", ["yes", "no"]),
+        ("repl-ping-replica-period", ["1", "10"]),
     ];
 
     /// <summary>The next fault.</summary>
@@ -148,7 +150,8 @@ internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnly
             value = "yes";
         }
 
-        return new Fault($"CONFIG SET {name} '{value}' at {node.Name}", () => AskAsync(node, "CONFIG", "SET", name, value), Seconds(0.1, 0.5), () => Task.CompletedTask);
+        return new Fault(
+            $"CONFIG SET {name} '{value}' at {node.Name}", () => AskAsync(node, "CONFIG", "SET", name, value), Seconds(0.1, 0.5), () => Task.CompletedTask);
     }
 
     private void Hurt(string from, string to, bool both, LinkState state)

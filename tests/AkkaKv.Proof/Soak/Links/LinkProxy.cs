@@ -3,7 +3,9 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Proof.Soak.Links;
 
-/// <summary>A proxy for one loopback port of a process. It finds the process behind each connection, so that faults can affect the link between just two processes.</summary>
+/// <summary>
+/// A proxy for one loopback port of a process. It finds the process behind each connection, so that faults can affect the link between just two processes.
+/// </summary>
 internal sealed class LinkProxy(LinkRules rules, string target, int port, int targetPort)
 {
     private Socket? _listener;

@@ -5,7 +5,10 @@ using AkkaKv.Proof.Soak.Topology;
 
 namespace AkkaKv.Proof.Soak.Links;
 
-/// <summary>Finds the process that owns a loopback connection, from Linux's /proc. That is expensive with many connections, so all are looked up at once and cached. It is only needed while a link has a fault.</summary>
+/// <summary>
+/// Finds the process that owns a loopback connection, from Linux's /proc. That is expensive with many connections, so all are looked up at once and cached. It
+/// is only needed while a link has a fault.
+/// </summary>
 /// <param name="nodes">The processes to search.</param>
 internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
 {

@@ -15,7 +15,8 @@ namespace AkkaKv.Proof.Soak.Reporting;
 /// <param name="Registers">Values of registers, by key.</param>
 /// <param name="NotDeleted">Those of the keys to be deleted that exist.</param>
 internal sealed record FinalState(
-    IReadOnlyDictionary<string, string[]> Collections, IReadOnlyDictionary<string, long> Counters, IReadOnlyDictionary<string, string> Registers, IReadOnlySet<string> NotDeleted)
+    IReadOnlyDictionary<string, string[]> Collections, IReadOnlyDictionary<string, long> Counters, IReadOnlyDictionary<string, string> Registers,
+    IReadOnlySet<string> NotDeleted)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
@@ -61,8 +62,10 @@ internal sealed record FinalState(
                 return $"{key} has {elements.Length} elements here and {others.Length} there, or in another order";
             }
         }
-        return Counters.FirstOrDefault(counter => other.Counters[counter.Key] != counter.Value) is { Key: not null } counter ? $"{counter.Key} is {counter.Value} here and {other.Counters[counter.Key]} there"
-            : Registers.FirstOrDefault(register => other.Registers[register.Key] != register.Value) is { Key: not null } register ? $"{register.Key} is {register.Value} here and {other.Registers[register.Key]} there"
+        return Counters.FirstOrDefault(counter => other.Counters[counter.Key] != counter.Value) is { Key: not null } counter
+            ? $"{counter.Key} is {counter.Value} here and {other.Counters[counter.Key]} there"
+            : Registers.FirstOrDefault(register => other.Registers[register.Key] != register.Value) is { Key: not null } register
+                ? $"{register.Key} is {register.Value} here and {other.Registers[register.Key]} there"
             : NotDeleted.SetEquals(other.NotDeleted) ? null
             : $"{NotDeleted.Count} keys are left here and {other.NotDeleted.Count} there";
     }

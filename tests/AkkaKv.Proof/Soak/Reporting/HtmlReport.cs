@@ -6,7 +6,8 @@ namespace AkkaKv.Proof.Soak.Reporting;
 /// <summary>The Markdown report as one HTML page. It knows the Markdown that <see cref="MarkdownReport"/> writes and no other.</summary>
 internal static class HtmlReport
 {
-    private const string Style = "body{font:14px sans-serif;max-width:70em;margin:2em auto}table{border-collapse:collapse}td,th{border:1px solid #bbb;padding:2px 8px;text-align:left}";
+    private const string Style =
+        "body{font:14px sans-serif;max-width:70em;margin:2em auto}table{border-collapse:collapse}td,th{border:1px solid #bbb;padding:2px 8px;text-align:left}";
 
     /// <summary>Turns a report into a page.</summary>
     public static string Of(string markdown)
@@ -38,7 +39,8 @@ internal static class HtmlReport
     }
 
     private static string Row(string line, string cell) =>
-        $"<tr>{string.Concat(line.Trim('|', ' ').Replace("\\|", "\u0001").Split(" | ").Select(text => $"<{cell}>{Text(text.Replace('\u0001', '|'))}</{cell}>"))}</tr>";
+        $"<tr>{string.Concat(line.Trim('|', ' ').Replace("\\|", "\u0001").Split(" | ")
+            .Select(text => $"<{cell}>{Text(text.Replace('\u0001', '|'))}</{cell}>"))}</tr>";
 
     private static string Text(string text)
     {

@@ -19,7 +19,9 @@ internal static class MarkdownReport
             result.Errors.OrderByDescending(error => error.Value).Select(error => (string[])[error.Key, $"{error.Value}"]));
         Table(text, "Promises to single clients, whoever was master", ["promise", "times kept"],
             result.Kept.OrderBy(kept => kept.Key, StringComparer.Ordinal).Select(kept => (string[])[kept.Key, $"{kept.Value}"]));
-        Table(text, options.IsAsynchronous ? "Replacements of the master (asynchronous replication may lose what was acknowledged within)" : "Replacements of the master", ["from", "to", "what"],
+        Table(text, options.IsAsynchronous
+            ? "Replacements of the master (asynchronous replication may lose what was acknowledged within)"
+            : "Replacements of the master", ["from", "to", "what"],
             result.Replaced.Select(one => (string[])[RunClock.Show(one.FromUs), RunClock.Show(one.ToUs), one.Why]));
         Table(text, "Memory and handles, 20 s after a start and at its end", ["process", "start", "age", "MB", "handles"],
             result.Growth.Select(process => (string[])[process.Name, $"{process.Start}", $"{process.Age.TotalSeconds:0} s",
@@ -33,11 +35,13 @@ internal static class MarkdownReport
     {
         var text = new StringBuilder();
         text.Append($"# Soak: {(result.Passed ? "passed" : "FAILED")}\n\n");
-        text.Append($"{result.Length.TotalMinutes:0.0} minutes, seed {options.Seed}, {options.Replicas + 1} data nodes, {options.Sentinels} sentinels, a router, ")
+        text.Append(
+            $"{result.Length.TotalMinutes:0.0} minutes, seed {options.Seed}, {options.Replicas + 1} data nodes, {options.Sentinels} sentinels, a router, ")
             .Append(options.Links ? "proxies between all of them" : "no proxies").Append(".\n\n");
         (string Name, string Value)[] figures =
         [
-            ("operations", $"{result.Operations.Count} ({Count(Outcome.Acknowledged)} acknowledged, {Count(Outcome.Refused)} refused, {Count(Outcome.Unknown)} of unknown outcome)"),
+            ("operations", $"{result.Operations.Count} ({Count(Outcome.Acknowledged)} acknowledged, {Count(Outcome.Refused)} refused, "
+                + $"{Count(Outcome.Unknown)} of unknown outcome)"),
             ("faults", $"{result.Faults}"),
             ("failovers", $"{result.Failovers}"),
             ("worst unavailability", result.Gaps.Count == 0 ? "nothing was written" : $"{result.Gaps[0].Ms} ms"),
@@ -71,7 +75,9 @@ internal static class MarkdownReport
         }
 
         yield return ("acknowledged additions", $"{examination.Acknowledged}");
-        yield return (isAsynchronous ? "of these lost while the master was replaced (allowed: replication is asynchronous)" : "of these lost, whoever was master (with a quorum none may be)", $"{examination.Lost}");
+        yield return (isAsynchronous
+            ? "of these lost while the master was replaced (allowed: replication is asynchronous)"
+            : "of these lost, whoever was master (with a quorum none may be)", $"{examination.Lost}");
         yield return ("additions that all replicas had when they were acknowledged (WAIT), none of which may be lost", $"{examination.Safe}");
         yield return ("stretches of calm history that are linearizable", $"{examination.Stretches - examination.Undecided} of {examination.Stretches}"
             + (examination.Undecided > 0 ? $", {examination.Undecided} undecided" : ""));

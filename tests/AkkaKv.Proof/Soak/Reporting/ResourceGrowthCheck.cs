@@ -51,7 +51,8 @@ internal static class ResourceGrowthCheck
 
             if (process.ResidentKbLate - process.ResidentKbEarly > ResidentKbMax)
             {
-                yield return new Violation("memory", process.Name, $"{process.ResidentKbEarly / 1024} MB grew to {process.ResidentKbLate / 1024} MB in {process.Age.TotalSeconds:0} s");
+                yield return new Violation("memory", process.Name,
+                    $"{process.ResidentKbEarly / 1024} MB grew to {process.ResidentKbLate / 1024} MB in {process.Age.TotalSeconds:0} s");
             }
         }
     }

@@ -48,7 +48,8 @@ internal sealed class OwnCountersWorkload(string name) : IWorkload
             RespValue? reply = await client.TryAsync("GET", Key(i));
             string there = reply is null ? "no answer" : reply.IsNull ? "0" : reply.Text;
             bool isCounted = there == $"{_values[i]}" || (_isOpen && i == _at && there == $"{_values[i] + 1}");
-            client.Check(CountersGoOn, isCounted, string.Create(CultureInfo.InvariantCulture, $"{Key(i)} had been counted to {_values[i]} and is {there} at the end"));
+            client.Check(
+                CountersGoOn, isCounted, string.Create(CultureInfo.InvariantCulture, $"{Key(i)} had been counted to {_values[i]} and is {there} at the end"));
         }
     }
 

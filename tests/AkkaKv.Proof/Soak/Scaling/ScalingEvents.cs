@@ -73,7 +73,8 @@ internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline,
         timeline.Note($"{Names(fewer)} ended after {(clock.NowUs - from) / 1000} ms");
         foreach ((NodeProcess node, int? code) in fewer.Zip(codes).Where(pair => pair.Second != 0))
         {
-            _violations.Add(new Violation("leaves when asked to", node.Name, code is null ? $"not within {LeaveMax.TotalSeconds:0} s at {RunClock.Show(from)}" : $"with exit code {code} at {RunClock.Show(from)}"));
+            _violations.Add(new Violation("leaves when asked to", node.Name,
+                code is null ? $"not within {LeaveMax.TotalSeconds:0} s at {RunClock.Show(from)}" : $"with exit code {code} at {RunClock.Show(from)}"));
             await node.KillAsync();
         }
     }

@@ -63,8 +63,10 @@ internal static class ScalingRun
         Violation[] violations =
         [
             .. events.Violations, .. history.Violations, .. examination.Violations,
-            .. history.Errors.Where(error => OfSlots.Any(kind => error.Key.Contains($" {kind} ", StringComparison.Ordinal))).Select(error => new Violation("clients of the router know nothing of slots", "", $"{error.Key} {error.Value} times")),
-            .. SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise)).Select(promise => new Violation("every promise is tried", "", $"never: {promise}")),
+            .. history.Errors.Where(error => OfSlots.Any(kind => error.Key.Contains($" {kind} ", StringComparison.Ordinal)))
+                .Select(error => new Violation("clients of the router know nothing of slots", "", $"{error.Key} {error.Value} times")),
+            .. SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise))
+                .Select(promise => new Violation("every promise is tried", "", $"never: {promise}")),
         ];
         foreach (WorkloadClient client in clients)
         {
@@ -73,11 +75,16 @@ internal static class ScalingRun
 
         IReadOnlyList<WriteGap> gaps = WriteGaps.Longest(history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
         await output.WriteLineAsync($"\n# Scaling: {(violations.Length == 0 ? "passed" : "FAILED")}\n");
-        await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"- {endUs / 60_000_000.0:0.0} minutes, seed {seed}: {string.Join(", ", events.Counts.Select(count => $"{count.Key} {count.Value}"))}"));
-        await output.WriteLineAsync($"- operations: {history.Operations().Count}; acknowledged additions {examination.Acknowledged}, counters that went on by one {history.Kept.GetValueOrDefault(OwnCountersWorkload.CountersGoOn)}");
-        await output.WriteLineAsync($"- stretches of history that are linearizable: {examination.Stretches - examination.Undecided} of {examination.Stretches}, {examination.Undecided} undecided");
-        await output.WriteLineAsync($"- longest times without an acknowledged write: {string.Join(", ", gaps.Select(gap => $"{gap.Ms} ms at {RunClock.Show(gap.FromUs)}"))}");
-        await output.WriteLineAsync($"- errors that clients saw: {string.Join(", ", history.Errors.OrderByDescending(error => error.Value).Select(error => $"{error.Key} {error.Value}"))}");
+        await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
+            $"- {endUs / 60_000_000.0:0.0} minutes, seed {seed}: {string.Join(", ", events.Counts.Select(count => $"{count.Key} {count.Value}"))}"));
+        await output.WriteLineAsync($"- operations: {history.Operations().Count}; acknowledged additions {examination.Acknowledged}, "
+            + $"counters that went on by one {history.Kept.GetValueOrDefault(OwnCountersWorkload.CountersGoOn)}");
+        await output.WriteLineAsync($"- stretches of history that are linearizable: "
+            + $"{examination.Stretches - examination.Undecided} of {examination.Stretches}, {examination.Undecided} undecided");
+        await output.WriteLineAsync(
+            $"- longest times without an acknowledged write: {string.Join(", ", gaps.Select(gap => $"{gap.Ms} ms at {RunClock.Show(gap.FromUs)}"))}");
+        await output.WriteLineAsync($"- errors that clients saw: "
+            + $"{string.Join(", ", history.Errors.OrderByDescending(error => error.Value).Select(error => $"{error.Key} {error.Value}"))}");
         foreach (Violation violation in violations.Take(ViolationsShown))
         {
             await output.WriteLineAsync($"- VIOLATION {violation}");

@@ -37,9 +37,11 @@ internal sealed class ScalingTopology : IDisposable
             }
 
             """);
-        Sentinels = [.. Enumerable.Range(1, SentinelCount).Select(number => Create(LocalRole.Sentinel, $"s{number}", number, $"akkakv {{ roles = [sentinel], name = s{number}, sentinel.port = {_basePort + number} }}"))];
+        Sentinels = [.. Enumerable.Range(1, SentinelCount).Select(number =>
+            Create(LocalRole.Sentinel, $"s{number}", number, $"akkakv {{ roles = [sentinel], name = s{number}, sentinel.port = {_basePort + number} }}"))];
         Router = Create(LocalRole.Router, "router", 0, $"akkakv {{ roles = [gateway], name = router, router.port = {_basePort} }}");
-        DataNodes = [.. Enumerable.Range(SentinelCount + 1, dataNodes).Select(number => Create(LocalRole.Replica, $"d{number - SentinelCount}", number, $"akkakv {{ roles = [data], gateway.port = {_basePort + number} }}"))];
+        DataNodes = [.. Enumerable.Range(SentinelCount + 1, dataNodes).Select(number =>
+            Create(LocalRole.Replica, $"d{number - SentinelCount}", number, $"akkakv {{ roles = [data], gateway.port = {_basePort + number} }}"))];
     }
 
     /// <summary>The sentinels.</summary>
@@ -70,7 +72,8 @@ internal sealed class ScalingTopology : IDisposable
     {
         int remoting = _basePort + number + RemotingOffset;
         string own = Write(name, $"{hocon}\nakkakv.cluster.port = {remoting}\n");
-        return new NodeProcess(new PlannedProcess(role, name, new HostPort("127.0.0.1", _basePort + number), remoting, 0, ""), [_common, own], Path.Combine(_directory, $"{name}.log"), null, null);
+        return new NodeProcess(new PlannedProcess(role, name, new HostPort("127.0.0.1", _basePort + number), remoting, 0, ""), [_common, own],
+            Path.Combine(_directory, $"{name}.log"), null, null);
     }
 
     private string Write(string name, string text)

@@ -45,7 +45,9 @@ internal sealed class ProofTopology : IDisposable
                 }
 
                 // Only on request, because every clock read then costs a system call.
-                FakeClock? clock = FakeClock.IsPossible && options.Faults.Contains("clock") ? new FakeClock(Path.Combine(directory, $"{process.Name}.clock")) : null;
+                FakeClock? clock = FakeClock.IsPossible && options.Faults.Contains("clock")
+                    ? new FakeClock(Path.Combine(directory, $"{process.Name}.clock"))
+                    : null;
                 clock?.Skew(0);
                 return new NodeProcess(process, files, Path.Combine(directory, $"{process.Name}.log"), mounted, clock);
             }),
@@ -139,9 +141,12 @@ internal sealed class ProofTopology : IDisposable
     /// <summary>The settings with which a process announces its proxies, and reaches its peers through theirs.</summary>
     private static string Announcements(PlannedProcess process, LocalPlan plan, PlannedProcess master, bool isAsynchronous)
     {
-        string sentinels = string.Join(", ", plan.Processes.Where(one => one.Role == LocalRole.Sentinel).Select(one => $"\"127.0.0.1:{one.Address.Port + ProxyOffset}\""));
-        string seeds = string.Join(", ", plan.Processes.Where(one => one.Role == LocalRole.Sentinel).Select(one => $"\"127.0.0.1:{one.RemotingPort + ProxyOffset}\""));
-        string quorum = string.Join(", ", plan.Processes.Where(one => one.Role is LocalRole.Master or LocalRole.Replica).Select(one => $"\"127.0.0.1:{one.Address.Port + ProxyOffset}\""));
+        string sentinels = string.Join(
+            ", ", plan.Processes.Where(one => one.Role == LocalRole.Sentinel).Select(one => $"\"127.0.0.1:{one.Address.Port + ProxyOffset}\""));
+        string seeds = string.Join(
+            ", ", plan.Processes.Where(one => one.Role == LocalRole.Sentinel).Select(one => $"\"127.0.0.1:{one.RemotingPort + ProxyOffset}\""));
+        string quorum = string.Join(", ",
+            plan.Processes.Where(one => one.Role is LocalRole.Master or LocalRole.Replica).Select(one => $"\"127.0.0.1:{one.Address.Port + ProxyOffset}\""));
         int announced = process.Address.Port + ProxyOffset;
         int masterPort = master.Address.Port + ProxyOffset;
         string own = process.Role switch

@@ -1,6 +1,9 @@
 namespace AkkaKv.Proof.Soak.Watching;
 
-/// <summary>Detects stalls of the whole machine, as when a virtual machine's host is busy or copies it. A service gap during such a stall says nothing about the product.</summary>
+/// <summary>
+/// Detects stalls of the whole machine, as when a virtual machine's host is busy or copies it. A service gap during such a stall says nothing about the
+/// product.
+/// </summary>
 internal sealed class MachineStallWatch : IDisposable
 {
     private const int PeriodMs = 50;

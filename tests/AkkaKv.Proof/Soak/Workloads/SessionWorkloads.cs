@@ -103,7 +103,8 @@ internal sealed class WaitingWorkload(string queue) : IWorkload
         // Their clocks may differ a little.
         if (reply is { IsError: false })
         {
-            client.Check(SessionGuarantees.WaitersStay, !reply.IsNull || waited > 0.9 * Seconds, string.Create(CultureInfo.InvariantCulture, $"BLPOP for {Seconds} s ended without an element after {waited:0.00} s"));
+            client.Check(SessionGuarantees.WaitersStay, !reply.IsNull || waited > 0.9 * Seconds,
+                string.Create(CultureInfo.InvariantCulture, $"BLPOP for {Seconds} s ended without an element after {waited:0.00} s"));
         }
     }
 }

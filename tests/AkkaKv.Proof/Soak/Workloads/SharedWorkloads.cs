@@ -6,7 +6,9 @@ namespace AkkaKv.Proof.Soak.Workloads;
 
 // Clients that work on several keys at once, or take what others have put there.
 
-/// <summary>Moves money between accounts in transactions and scripts, and counts the transfers in the same atomic step. The balances must always sum to zero.</summary>
+/// <summary>
+/// Moves money between accounts in transactions and scripts, and counts the transfers in the same atomic step. The balances must always sum to zero.
+/// </summary>
 /// <param name="counter">The key that counts the transfers.</param>
 internal sealed class TransferWorkload(string counter) : IWorkload
 {

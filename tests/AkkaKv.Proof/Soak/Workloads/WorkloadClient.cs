@@ -8,7 +8,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Proof.Soak.Workloads;
 
-/// <summary>A client that runs one operation at a time and records each outcome. It reconnects when the connection breaks, a reply times out, or the server is a replica. It never retries an operation.</summary>
+/// <summary>
+/// A client that runs one operation at a time and records each outcome. It reconnects when the connection breaks, a reply times out, or the server is a
+/// replica. It never retries an operation.
+/// </summary>
 /// <param name="route">Finds its server.</param>
 /// <param name="workload">What it does.</param>
 /// <param name="history">Records the outcomes.</param>

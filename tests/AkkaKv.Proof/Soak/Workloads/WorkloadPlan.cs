@@ -19,7 +19,8 @@ internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
     public const string SafeList = "list:wait";
 
     /// <summary>Counters.</summary>
-    public static readonly IReadOnlyList<string> Counters = ["counter:router", "counter:sentinels", TransferWorkload.Prefix + "router", TransferWorkload.Prefix + "sentinels"];
+    public static readonly IReadOnlyList<string> Counters = ["counter:router", "counter:sentinels", TransferWorkload.Prefix + "router",
+        TransferWorkload.Prefix + "sentinels"];
 
     /// <summary>A list that elements are pushed to at one end and taken from at the other.</summary>
     public const string Queue = "line";

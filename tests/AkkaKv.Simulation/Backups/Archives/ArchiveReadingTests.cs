@@ -82,7 +82,8 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(
         Store(new());
         var file = Files.Single(file => file.EndsWith(".json", StringComparison.Ordinal));
 
-        Disk.WriteAllBytes(file, ManifestJson.AddChecksum(Encoding.UTF8.GetBytes(Disk.ReadAllText(file).Split(',', 2)[1].Replace(text, replacement, StringComparison.Ordinal))));
+        Disk.WriteAllBytes(file,
+            ManifestJson.AddChecksum(Encoding.UTF8.GetBytes(Disk.ReadAllText(file).Split(',', 2)[1].Replace(text, replacement, StringComparison.Ordinal))));
 
         Assert.Contains(problem, Assert.Throws<BackupException>(() => Read()).Message);
     }
@@ -97,7 +98,8 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(
             await source.RebaseAsync(0, [.. "REDIS0009"u8]);
         });
 
-        Assert.Collection(Verify().Problems, line => Assert.Contains("whole commands", line), line => Assert.Contains("ARSET", line), line => Assert.Contains("base.rdb", line));
+        Assert.Collection(Verify().Problems, line => Assert.Contains("whole commands", line), line => Assert.Contains("ARSET", line),
+            line => Assert.Contains("base.rdb", line));
     }
 
     [Fact]
@@ -109,7 +111,8 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(
         {
             var other = source.Writer.BeginBase("shard-0", "next history", SyntheticBackupSource.CommandBytes);
             await other.CompleteAsync(default);
-            source.Writer.AppendLog(other.ChainId, [0], new("next history", SyntheticBackupSource.CommandBytes + 1, 0), [new("FLUSHALL", SyntheticBackupSource.CommandBytes, startMs + 25, "", [])]);
+            source.Writer.AppendLog(other.ChainId, [0], new("next history", SyntheticBackupSource.CommandBytes + 1, 0),
+                [new("FLUSHALL", SyntheticBackupSource.CommandBytes, startMs + 25, "", [])]);
             source.WriteEvent(0, "FLUSHALL", startMs + 20);
             source.WriteEvent(1, "FLUSHALL", startMs + 10);
             source.WriteEvent(0, "FLUSHALL", startMs + 30);
@@ -120,7 +123,8 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(
         var listing = List();
 
         Assert.Equal(2, listing.Ranges.Count);
-        Assert.Equal([new(startMs + 10, "FLUSHALL", null, "client of 1"), new(startMs + 30, "FLUSHALL", null, "client of 0"), new ListedFlush(startMs + 40, "FLUSHDB", 7, "client of 1")], listing.Flushes);
+        Assert.Equal([new(startMs + 10, "FLUSHALL", null, "client of 1"), new(startMs + 30, "FLUSHALL", null, "client of 0"),
+            new ListedFlush(startMs + 40, "FLUSHDB", 7, "client of 1")], listing.Flushes);
     }
 
     [Fact]

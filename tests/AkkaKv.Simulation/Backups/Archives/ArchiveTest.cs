@@ -53,7 +53,8 @@ public abstract class ArchiveTest : BackupTest
         return point;
     });
 
-    private protected void AssertRestorable(RestorePoint point) => Assert.Equal(SyntheticBackupSource.Describe(point), SyntheticBackupSource.Describe(Read(point.TimeMs)));
+    private protected void AssertRestorable(RestorePoint point) =>
+        Assert.Equal(SyntheticBackupSource.Describe(point), SyntheticBackupSource.Describe(Read(point.TimeMs)));
 
     private protected VerifyReport Verify() => Run((loop, stop) => ArchiveVerifier.RunAsync(loop, StoreOf(loop), new JobProgress(), stop));
 

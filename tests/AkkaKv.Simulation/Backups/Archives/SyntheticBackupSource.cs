@@ -17,7 +17,8 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
 
     public IReadOnlyList<string> Users { get; set; } = ["user default on nopass ~* +@all", "user zo\u00eb off"];
 
-    public static string Describe(RestorePoint? point) => point is null ? "none" : $"{string.Join(' ', point.Shards)} {point.IsOrdered} {string.Join(',', point.Users)}";
+    public static string Describe(RestorePoint? point) =>
+        point is null ? "none" : $"{string.Join(' ', point.Shards)} {point.IsOrdered} {string.Join(',', point.Users)}";
 
     public static async Task CheckAsync(IArchiveReader reader, RestorePoint point)
     {
@@ -26,7 +27,8 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
             var chain = await reader.FindChainAsync(position.ChainId, default);
             Assert.Equal(Base(shard, chain.BaseOffset), await CollectAsync(reader.ReadBaseAsync(chain.Id, default)));
             var middle = (chain.BaseOffset + position.Offset) / 2;
-            byte[] log = [.. await CollectAsync(reader.ReadLogAsync(chain.Id, chain.BaseOffset, middle, default)), .. await CollectAsync(reader.ReadLogAsync(chain.Id, middle, position.Offset, default))];
+            byte[] log = [.. await CollectAsync(reader.ReadLogAsync(chain.Id, chain.BaseOffset, middle, default)),
+                .. await CollectAsync(reader.ReadLogAsync(chain.Id, middle, position.Offset, default))];
             Assert.True(Log(shard, chain.BaseOffset, position.Offset).AsSpan().SequenceEqual(log));
         }
     }
@@ -76,7 +78,8 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
     public void Write(int shard, int commands) => Append(shard, Log(shard, _shards[shard].Offset, _shards[shard].Offset + (commands * CommandBytes)));
 
     public void WriteEvent(int shard, string command, long timeMs, params int[] databases) =>
-        Append(shard, Log(shard, _shards[shard].Offset, _shards[shard].Offset + CommandBytes), new DatabaseEvent(command, _shards[shard].Offset, timeMs, $"client of {shard}", databases));
+        Append(shard, Log(shard, _shards[shard].Offset, _shards[shard].Offset + CommandBytes),
+            new DatabaseEvent(command, _shards[shard].Offset, timeMs, $"client of {shard}", databases));
 
     public void Append(int shard, byte[] bytes, params DatabaseEvent[] events)
     {
@@ -100,7 +103,8 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
         return AddPoint();
     }
 
-    private static byte[] Base(int shard, long offset) => [.. "REDIS0009"u8, 0, 1, (byte)('a' + shard), 10, .. Encoding.ASCII.GetBytes($"{offset:D10}"), 0xFF, .. new byte[8]];
+    private static byte[] Base(int shard, long offset) =>
+        [.. "REDIS0009"u8, 0, 1, (byte)('a' + shard), 10, .. Encoding.ASCII.GetBytes($"{offset:D10}"), 0xFF, .. new byte[8]];
 
     private static byte[] Log(int shard, long from, long to)
     {

@@ -17,7 +17,8 @@ internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : 
 
     public Task<FolderEntries> ListAsync(string folder, CancellationToken stop) => CallAsync(() => store.ListAsync(folder, stop));
 
-    public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop) => CallAsync(() => store.TryCreateAsync(name, bytes, stop));
+    public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop) =>
+        CallAsync(() => store.TryCreateAsync(name, bytes, stop));
 
     public IUpload BeginUpload(string name) => store.BeginUpload(name);
 

@@ -97,7 +97,8 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
         var (startedAtMs, report) = (Source.Queue.NowMs, (RestoreReport?)null);
         var options = new RestoreOptions { AtMs = atMs, Replaces = true, Description = "the archive" };
         Supervise(
-            () => Tool.Start((loop, stop) => RestoreJob.FromArchiveAsync(loop, StoreOf(loop), DrawAccess(target.World), options, new JobProgress(), stop), "restore"),
+            () => Tool.Start(
+                (loop, stop) => RestoreJob.FromArchiveAsync(loop, StoreOf(loop), DrawAccess(target.World), options, new JobProgress(), stop), "restore"),
             ended => (report = ended.HasSucceeded ? ended.GetResult() : null) is not null);
         if (hasFaults)
         {
@@ -129,7 +130,9 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
         }
 
         // A flush is dated by its master's clock. If that has jumped, only the point before the flush is certain.
-        var completeUntilMs = Warns("were moving") ? 0 : report.EndsBeforeFlush && Source.Counts.ContainsKey("date-jump") ? FindPointBefore(report.TimeMs.Value) : timeMs;
+        var completeUntilMs = Warns("were moving") ? 0 : report.EndsBeforeFlush && Source.Counts.ContainsKey("date-jump")
+            ? FindPointBefore(report.TimeMs.Value)
+            : timeMs;
         Ledger.Check(what, numbers, completeUntilMs - 1, timeMs + LateWriteMaxMs, report.IsOrdered);
 
         bool Warns(string text) => report.Warnings.Any(warning => warning.Contains(text, StringComparison.Ordinal));
@@ -137,7 +140,8 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
 
     private long FindPointBefore(long unixMs)
     {
-        var search = Tool.Start(async (loop, stop) => await (await ArchiveReader.OpenAsync(loop, StoreOf(loop), stop)).FindPointsAsync(unixMs - 1, stop), "list");
+        var search = Tool.Start(
+            async (loop, stop) => await (await ArchiveReader.OpenAsync(loop, StoreOf(loop), stop)).FindPointsAsync(unixMs - 1, stop), "list");
         Await("end of the listing", () => search.HasEnded);
         return search.GetResult().Before is { } point ? TrueMsOf(point.TimeMs) : 0;
     }

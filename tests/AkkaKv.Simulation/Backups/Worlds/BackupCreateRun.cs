@@ -27,14 +27,16 @@ internal sealed class BackupCreateRun(ClusterWorld source, BackupPlan plan, Loss
         Recover();
     }
 
-    protected override IEnumerable<long> DrawTimes(IReadOnlyList<RestorableRange> listed) => _timesMs.Except(listed.Select(range => range.FromMs)).ToList() is [var lostMs, ..]
+    protected override IEnumerable<long> DrawTimes(IReadOnlyList<RestorableRange> listed) =>
+        _timesMs.Except(listed.Select(range => range.FromMs)).ToList() is [var lostMs, ..]
         ? throw new InvariantViolation("archive", $"the backup of {TrueMsOf(lostMs)} ms is not listed")
         : listed.Select(range => range.FromMs);
 
     private void Create()
     {
         _isRunning = true;
-        Supervise(() => Tool.Start((loop, stop) => BackupJob.CreateAsync(loop, DrawAccess(Source), StoreOf(loop), Plan.Recorder, new JobProgress(), stop), "create"), ended =>
+        Supervise(() => Tool.Start((loop, stop) => BackupJob.CreateAsync(loop, DrawAccess(Source), StoreOf(loop), Plan.Recorder, new JobProgress(), stop),
+            "create"), ended =>
         {
             if (ended.HasSucceeded)
             {

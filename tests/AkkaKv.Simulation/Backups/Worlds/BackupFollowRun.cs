@@ -37,7 +37,9 @@ internal sealed class BackupFollowRun(ClusterWorld source, BackupPlan plan, Loss
         NoteProgress();
     }
 
-    /// <summary>Without retention the follower keeps running during the restores. With retention it is stopped, because their restore points would expire.</summary>
+    /// <summary>
+    /// Without retention the follower keeps running during the restores. With retention it is stopped, because their restore points would expire.
+    /// </summary>
     protected override void StoreFinalData()
     {
         Recover();
@@ -59,7 +61,8 @@ internal sealed class BackupFollowRun(ClusterWorld source, BackupPlan plan, Loss
             throw new InvariantViolation("archive", $"the times before {TrueMsOf(fromMs)} ms are gone too early");
         }
 
-        return _eventTimesMs.Where(timeMs => timeMs >= fromMs && timeMs <= toMs).Concat(listed.SelectMany(range => new[] { range.FromMs, range.ToMs, Random.Between(range.FromMs, range.ToMs) }));
+        return _eventTimesMs.Where(timeMs => timeMs >= fromMs && timeMs <= toMs)
+            .Concat(listed.SelectMany(range => new[] { range.FromMs, range.ToMs, Random.Between(range.FromMs, range.ToMs) }));
     }
 
     private void NoteEvent() => _eventTimesMs.Add(Tool.UnixMs + Random.Between(-200, 100));
@@ -73,7 +76,8 @@ internal sealed class BackupFollowRun(ClusterWorld source, BackupPlan plan, Loss
     private ToolProcess<bool> StartFollower()
     {
         _progress = new JobProgress();
-        var started = Tool.Start((loop, stop) => BackupJob.FollowAsync(loop, DrawAccess(Source), StoreOf(loop), Plan.Recorder, Plan.Archive, _progress, stop), "follow");
+        var started = Tool.Start(
+            (loop, stop) => BackupJob.FollowAsync(loop, DrawAccess(Source), StoreOf(loop), Plan.Recorder, Plan.Archive, _progress, stop), "follow");
         _follower = started;
         return started;
     }

@@ -63,7 +63,12 @@ internal sealed record BackupPlan
             Seed = random.Next(),
             Target = DrawTarget(source, random) with { HasQuorum = job != Copy || random.Chance(0.6) },
             Faults = [.. ToolFaults.Names.Where(_ => random.Chance(0.3))],
-            Recorder = new RecorderOptions { HoldMs = holdMs, RebaseMinBytes = random.Pick(10_000, 100_000, 64 << 20), RebaseAfterMs = random.Pick<long?>(null, null, 7_000) },
+            Recorder = new RecorderOptions
+            {
+                HoldMs = holdMs,
+                RebaseMinBytes = random.Pick(10_000, 100_000, 64 << 20),
+                RebaseAfterMs = random.Pick<long?>(null, null, 7_000),
+            },
             Archive = new ArchiveOptions { IsContinuous = true, RetentionMs = random.Pick<long?>(null, null, 5_000, 20_000) },
             HasScratchClient = random.Chance(0.6) && source.DataTuning.Contains("keyspace.databases=16"),
             HasPromotion = random.Chance(0.3),

@@ -137,7 +137,8 @@ internal abstract class BackupToolRun
 
             if (attempt == Attempts)
             {
-                throw new InvariantViolation("equal data", $"{what} differs in {keys.Count} keys: {key} is '{found.GetValueOrDefault(key)}' instead of '{expected.GetValueOrDefault(key)}'");
+                throw new InvariantViolation("equal data",
+                    $"{what} differs in {keys.Count} keys: {key} is '{found.GetValueOrDefault(key)}' instead of '{expected.GetValueOrDefault(key)}'");
             }
         }
 

@@ -98,7 +98,8 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         Ledger.IsPaused = true;
 
         // The cutover repairs differences, which would hide a fault of the replay.
-        if (Tool.Log.Find(line => line.StartsWith("Source and target differ", StringComparison.Ordinal) && !line.Contains("functions", StringComparison.Ordinal)) is { } repair)
+        if (Tool.Log.Find(line => line.StartsWith("Source and target differ", StringComparison.Ordinal)
+            && !line.Contains("functions", StringComparison.Ordinal)) is { } repair)
         {
             throw new InvariantViolation("equal data", repair);
         }
@@ -125,7 +126,8 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         bool? isPromoted = null;
         Supervise(
             () => Tool.Start((loop, stop) => CopyJob.PromoteAsync(loop, DrawAccess(Target.World), stop), "promote"),
-            ended => (isPromoted = ended.HasSucceeded ? true : ended.Thrown is BackupException { Failure: BackupFailureKind.InUse } ? false : null) is not null);
+            ended =>
+                (isPromoted = ended.HasSucceeded ? true : ended.Thrown is BackupException { Failure: BackupFailureKind.InUse } ? false : null) is not null);
         Source.RunUntil(() => isPromoted is not null, Random.Between(2_000, 8_000));
         Heal();
         Target.Recover();
@@ -144,7 +146,8 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
     private Task<CopyReport> CopyAsync(JobEventLoop loop, CancellationToken stop)
     {
         _progress = new JobProgress();
-        _job = new CopyJob(loop, DrawAccess(Source), DrawAccess(Target.World), new CopyOptions { WorkDirectory = "/copy", Replaces = _replaces, Forces = _replaces, PauseMs = PauseMs }, _progress);
+        _job = new CopyJob(loop, DrawAccess(Source), DrawAccess(Target.World),
+            new CopyOptions { WorkDirectory = "/copy", Replaces = _replaces, Forces = _replaces, PauseMs = PauseMs }, _progress);
         if (_wantsCutover)
         {
             _job.RequestCutover();

@@ -21,7 +21,8 @@ internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom rando
     {
         var router = cluster.Hosts.First(host => host.HasRouter);
         string[][] reads = [.. Enumerable.Range(0, Lists).SelectMany(list => new[] { Select(list), ["LRANGE", KeyOf(list), "0", "-1"] })];
-        return [.. ClusterData.Insist(cluster, () => ClusterData.TrySend(router, reads)).SelectMany(reply => reply.Items).Select(item => int.Parse(item.Text, CultureInfo.InvariantCulture))];
+        return [.. ClusterData.Insist(cluster, () => ClusterData.TrySend(router, reads)).SelectMany(reply => reply.Items)
+            .Select(item => int.Parse(item.Text, CultureInfo.InvariantCulture))];
     }
 
     public void Start()

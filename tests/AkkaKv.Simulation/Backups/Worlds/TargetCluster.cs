@@ -53,14 +53,16 @@ internal sealed class TargetCluster
     /// <summary>A node that stays in import-mode would expire no keys as a master. A shard without slots leaves that mode when it gets slots.</summary>
     public void ExpectRelease(string what)
     {
-        if (World.DataHosts.FirstOrDefault(node => ClusterData.TrySend(node, ["CONFIG", "GET", "import-mode"]) is [{ Items: [_, { Text: "yes" }] }] && ServesSlots(node)) is { } importing)
+        if (World.DataHosts.FirstOrDefault(node => ClusterData.TrySend(node, ["CONFIG", "GET", "import-mode"]) is [{ Items: [_, { Text: "yes" }] }]
+            && ServesSlots(node)) is { } importing)
         {
             throw new InvariantViolation("release", $"after {what}, {importing} is still in import-mode");
         }
     }
 
     private static bool ServesSlots(Host node) =>
-        ClusterData.TrySend(node, ["CLUSTER", "MYID"], ["CLUSTER", "SLOTS"]) is not [var id, var ranges] || ranges.Items.Any(range => range.Items.Skip(2).Any(server => server[2].Text == id.Text));
+        ClusterData.TrySend(node, ["CLUSTER", "MYID"], ["CLUSTER", "SLOTS"]) is not [var id, var ranges]
+            || ranges.Items.Any(range => range.Items.Skip(2).Any(server => server[2].Text == id.Text));
 
     /// <summary>A restore is over so quickly that faults at random times would miss it.</summary>
     private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
@@ -71,6 +73,7 @@ internal sealed class TargetCluster
         }
 
         _aimedStrikesLeft--;
-        World.Queue.After(World.Random.Between(0, 4 * World.Options.Weather.DelayMaxUs), () => _faults.Strike(World.Hosts.Single(host => host.Address == end.Peer.Host)));
+        World.Queue.After(
+            World.Random.Between(0, 4 * World.Options.Weather.DelayMaxUs), () => _faults.Strike(World.Hosts.Single(host => host.Address == end.Peer.Host)));
     }
 }

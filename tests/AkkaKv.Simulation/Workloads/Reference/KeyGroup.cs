@@ -81,8 +81,10 @@ internal sealed class KeyGroup : ICheckedKeys
     {
         var index = Keys.ToList().IndexOf(key);
         bool IsPossibleIn(PossibleStates states) =>
-            states.Reachable(_context.MayHaveLostSince(_lastSeenMs), mayEvict: true).Any(state => state.Keys[index] is not null == isListed) || states.IsOverBudget;
-        return (_states is null ? _engine.Run("EXISTS", key).Integer == 1 == isListed : IsPossibleIn(_states)) || IsPossibleIn(Replay(isExhaustive: true, out _));
+            states.Reachable(_context.MayHaveLostSince(_lastSeenMs), mayEvict: true).Any(state => state.Keys[index] is not null == isListed)
+                || states.IsOverBudget;
+        return (_states is null ? _engine.Run("EXISTS", key).Integer == 1 == isListed : IsPossibleIn(_states))
+            || IsPossibleIn(Replay(isExhaustive: true, out _));
     }
 
     private void Take(HistoryStep step)

@@ -2,7 +2,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>The value types and writes that a sequential client uses for a group of keys. Its commands must not depend on time or randomness, which differ in the reference engine.</summary>
+/// <summary>
+/// The value types and writes that a sequential client uses for a group of keys. Its commands must not depend on time or randomness, which differ in the
+/// reference engine.
+/// </summary>
 /// <param name="Types">The type of each key, which is also the end of its name.</param>
 /// <param name="Write">Draws the next write.</param>
 internal sealed record DataShape(string[] Types, Func<WriteDrawContext, Request> Write)
@@ -10,7 +13,9 @@ internal sealed record DataShape(string[] Types, Func<WriteDrawContext, Request>
     /// <summary>The fields of hashes that may get a deadline.</summary>
     public static readonly string[] Fields = ["f0", "f1", "f2", "f3"];
 
-    /// <summary>Whether the writes declare their keys. Otherwise a router cannot know their slot, and keeps no order between them and the reads of one pipeline.</summary>
+    /// <summary>
+    /// Whether the writes declare their keys. Otherwise a router cannot know their slot, and keeps no order between them and the reads of one pipeline.
+    /// </summary>
     public bool DeclaresKeys { get; init; } = true;
 
     public string[] NewKeys(WorkloadContext context)

@@ -96,7 +96,10 @@ internal static class DataShapes
         _ => Write("EVAL", "#!lua\n" + ScriptLibrary.Script, "2", draw.Key, draw.Keys[1], draw.Value),
     });
 
-    public static DataShape UndeclaredKey { get; } = new(["string"], draw => Write("EVAL", "return redis.call('INCR', ARGV[1])", "0", draw.Key)) { DeclaresKeys = false };
+    public static DataShape UndeclaredKey { get; } = new(["string"], draw => Write("EVAL", "return redis.call('INCR', ARGV[1])", "0", draw.Key))
+    {
+        DeclaresKeys = false,
+    };
 
     public static DataShape LargeValue { get; } = new(["string"], draw => draw.Number == 0
         ? Write("SET", draw.Key, draw.Text(draw.Random.Chance(0.2) ? draw.Random.Between(300_000, 1_000_000) : draw.Random.Between(100_000, 200_000)))
@@ -125,9 +128,11 @@ internal static class DataShapes
         new(["hash"], draw => Write("HSET", draw.Key, draw.Field, draw.Value)),
     ];
 
-    public static Request ChangeExpiry(WriteDrawContext draw) => draw.Random.Chance(0.7) ? Write("PEXPIREAT", draw.Key, draw.Deadline) : Write("PERSIST", draw.Key);
+    public static Request ChangeExpiry(WriteDrawContext draw) =>
+        draw.Random.Chance(0.7) ? Write("PEXPIREAT", draw.Key, draw.Deadline) : Write("PERSIST", draw.Key);
 
-    private static DataShape Filled(DataShape shape, Func<WriteDrawContext, Request> fill) => shape with { Write = draw => draw.Number == 0 ? fill(draw) : shape.Write(draw) };
+    private static DataShape Filled(DataShape shape, Func<WriteDrawContext, Request> fill) =>
+        shape with { Write = draw => draw.Number == 0 ? fill(draw) : shape.Write(draw) };
 
     private static int ElementCount(WriteDrawContext draw) => draw.Random.Pick(600, 1500, 5000);
 

@@ -3,7 +3,9 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>Subscribes at a router to the keyspace events of keys that one command writes. It may miss events, but must see none that no client caused.</summary>
+/// <summary>
+/// Subscribes at a router to the keyspace events of keys that one command writes. It may miss events, but must see none that no client caused.
+/// </summary>
 internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom random)
 {
     private readonly string _channelPrefix = $"__keyspace@{context.Options.Database}__:";
@@ -44,7 +46,8 @@ internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom 
 
     private void Check(RespValue message)
     {
-        if (message.Items is not [{ Text: "pmessage" }, _, var channel, { Text: var name }] || !_writes.TryGetValue(channel.Text[_channelPrefix.Length..], out var write))
+        if (message.Items is not [{ Text: "pmessage" }, _, var channel, { Text: var name }]
+            || !_writes.TryGetValue(channel.Text[_channelPrefix.Length..], out var write))
         {
             return;
         }
@@ -52,7 +55,8 @@ internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom 
         var hasExpiry = write.Contains("PXAT");
 
         // A replica that is being promoted reports its master's eviction as a deletion.
-        var isCaused = name.Equals(write[0], StringComparison.OrdinalIgnoreCase) || (name == "expire" && hasExpiry) || (name is "evicted" or "del" && context.Target.MayEvict(hasExpiry));
+        var isCaused = name.Equals(write[0], StringComparison.OrdinalIgnoreCase) || (name == "expire" && hasExpiry)
+            || (name is "evicted" or "del" && context.Target.MayEvict(hasExpiry));
         if (!isCaused)
         {
             throw new InvariantViolation("events", $"{write[1]}: {_link} reported the event '{name}', but the only write of the key is {Request.Write(write)}");

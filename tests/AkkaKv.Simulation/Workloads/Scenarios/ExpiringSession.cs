@@ -18,7 +18,8 @@ internal sealed class ExpiringSession(WorkloadContext context, bool isField, lon
     /// <summary>Whether a write may still be executed at any time, and set a new deadline then.</summary>
     public bool HasUnknownWrite { get; private set; }
 
-    public Request Create => isField ? Request.Transaction(["HSET", _key, "field", "value"], Renew.Commands[0]) : Request.Write("SET", _key, "value", "PX", $"{ttlMs}");
+    public Request Create =>
+        isField ? Request.Transaction(["HSET", _key, "field", "value"], Renew.Commands[0]) : Request.Write("SET", _key, "value", "PX", $"{ttlMs}");
 
     public Request Renew => isField ? Request.Write("HPEXPIRE", _key, $"{ttlMs}", "FIELDS", "1", "field") : Request.Write("PEXPIRE", _key, $"{ttlMs}");
 
@@ -65,5 +66,6 @@ internal sealed class ExpiringSession(WorkloadContext context, bool isField, lon
 
     private bool IsPossible(bool exists, long sentMs) => exists
         ? HasUnknownWrite || sentMs <= _goneAfterMs
-        : _lastRenewal is null || context.Queue.NowMs >= _existsUntilMs || context.MayHaveLostSince(_lastRenewal.SentMs) || context.Target.MayEvict(hasExpiry: !isField && !_isPersistent);
+        : _lastRenewal is null || context.Queue.NowMs >= _existsUntilMs || context.MayHaveLostSince(_lastRenewal.SentMs)
+            || context.Target.MayEvict(hasExpiry: !isField && !_isPersistent);
 }

@@ -47,10 +47,12 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
             return;
         }
 
-        var lost = _pushes.Where(push => push.Value is { Outcome: Outcome.Executed } pushed && !context.MayHaveLostSince(pushed.SentMs) && !_deliveries.ContainsKey(push.Key)).ToList();
+        var lost = _pushes.Where(push => push.Value is { Outcome: Outcome.Executed } pushed && !context.MayHaveLostSince(pushed.SentMs)
+            && !_deliveries.ContainsKey(push.Key)).ToList();
         if (lost.Count > _unknownPops)
         {
-            throw Violation($"{lost.Count} acknowledged jobs were neither delivered nor are they in the list, but only {_unknownPops} pops had an unknown outcome: {string.Join("; ", lost.Take(5).Select(push => push.Value))}");
+            throw Violation($"{lost.Count} acknowledged jobs were neither delivered nor are they in the list, but only {_unknownPops} pops had an unknown "
+                + $"outcome: {string.Join("; ", lost.Take(5).Select(push => push.Value))}");
         }
     }
 

@@ -2,7 +2,10 @@ using static AkkaKv.Simulation.Workloads.Request;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>The commands of the clients that keep JSON documents, filters, sketches and vector sets. Filters and sketches are tiny, so that they grow, collide and compress within a few writes.</summary>
+/// <summary>
+/// The commands of the clients that keep JSON documents, filters, sketches and vector sets. Filters and sketches are tiny, so that they grow, collide and
+/// compress within a few writes.
+/// </summary>
 internal static class ModuleShapes
 {
     private const string CountAndLog = """
@@ -43,13 +46,15 @@ internal static class ModuleShapes
         _ => Write("CMS.INCRBY", draw.Key, Item(draw), draw.Amount, Item(draw), "1"),
     });
 
-    private static readonly DataShape TopK = Created(["topk"], (draw, key) => ["TOPK.RESERVE", key, "4", "6", "2", draw.Random.Pick("0.5", "0.9")], draw => draw.Roll(3) switch
+    private static readonly DataShape TopK = Created(
+        ["topk"], (draw, key) => ["TOPK.RESERVE", key, "4", "6", "2", draw.Random.Pick("0.5", "0.9")], draw => draw.Roll(3) switch
     {
         0 => Write("TOPK.INCRBY", draw.Key, Item(draw), $"{1 + draw.Roll(8)}"),
         _ => Write("TOPK.ADD", draw.Key, Item(draw), Item(draw)),
     });
 
-    private static readonly DataShape TDigest = Created(["tdigest", "tdigest"], (_, key) => ["TDIGEST.CREATE", key, "COMPRESSION", "10"], draw => draw.Roll(12) switch
+    private static readonly DataShape TDigest = Created(
+        ["tdigest", "tdigest"], (_, key) => ["TDIGEST.CREATE", key, "COMPRESSION", "10"], draw => draw.Roll(12) switch
     {
         0 => Write("TDIGEST.RESET", draw.Keys[1]),
         1 or 2 => Write("TDIGEST.MERGE", draw.Keys[1], "1", draw.Key),
@@ -84,14 +89,16 @@ internal static class ModuleShapes
         "tdigest" => [Read("TDIGEST.RANK", key, "500", "2000"), Read("TDIGEST.QUANTILE", key, "0", "0.5", "0.9"), Read("DUMP", key)],
 
         // Reads only results that do not depend on the graph, which may be linked differently after a load.
-        "vectorset" => [Read("VRANGE", key, "-", "+"), Read("VSIM", key, "VALUES", "4", "1", "2", "3", "4", "TRUTH", "COUNT", "100", "WITHSCORES", "WITHATTRIBS")],
+        "vectorset" =>
+            [Read("VRANGE", key, "-", "+"), Read("VSIM", key, "VALUES", "4", "1", "2", "3", "4", "TRUTH", "COUNT", "100", "WITHSCORES", "WITHATTRIBS")],
         _ => null,
     };
 
     private static string Item(WriteDrawContext draw) => draw.Random.Pick<string>(Items);
 
     /// <summary>Creates the keys first, and now and then again, since they may have been evicted or lost.</summary>
-    private static DataShape Created(string[] types, Func<WriteDrawContext, string, string[]> create, Func<WriteDrawContext, Request> write) => new(types, draw =>
+    private static DataShape Created(string[] types, Func<WriteDrawContext, string, string[]> create, Func<WriteDrawContext, Request> write) =>
+        new(types, draw =>
         draw.Number < types.Length ? Write(create(draw, draw.Keys[draw.Number])) : draw.Roll(20) switch
         {
             0 => Write(create(draw, draw.Keys[(int)draw.Roll(types.Length)])),
@@ -101,7 +108,8 @@ internal static class ModuleShapes
 
     private static DataShape VectorSet(string[] projection, string[] options) => new(["vectorset"], draw =>
     {
-        string[] add = ["VADD", draw.Key, .. projection, "VALUES", "4", .. Enumerable.Range(0, 4).Select(_ => $"{draw.Roll(2000) - 1000}.1"), Item(draw), .. options];
+        string[] add = ["VADD", draw.Key, .. projection, "VALUES", "4", .. Enumerable.Range(0, 4).Select(_ => $"{draw.Roll(2000) - 1000}.1"),
+            Item(draw), .. options];
         var attributes = $$"""{"value":"{{draw.Value}}"}""";
         return draw.Roll(12) switch
         {

@@ -3,7 +3,9 @@ using AkkaKv.Simulation.Workloads.Reference;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>Sends MSET, DEL and MGET with keys of different slots. A router splits them, so each key is checked by itself, but a refusal holds for all.</summary>
+/// <summary>
+/// Sends MSET, DEL and MGET with keys of different slots. A router splits them, so each key is checked by itself, but a refusal holds for all.
+/// </summary>
 internal sealed class MultiKeyClient(WorkloadContext context, ReferenceEngine reference, SimulationRandom random)
 {
     private const int GroupLengthMax = 40;

@@ -4,8 +4,8 @@ using AkkaKv.Simulation.Workloads.Reference;
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>
-/// Sends transactions that must not run twice, like a library that repeats them after a disconnect. So if a server that lives ends the connection, the transaction
-/// counts as refused and must have no effect. A second, idle connection shows whether the server lives.
+/// Sends transactions that must not run twice, like a library that repeats them after a disconnect. So if a server that lives ends the connection, the
+/// transaction counts as refused and must have no effect. A second, idle connection shows whether the server lives.
 /// </summary>
 internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine reference, SimulationRandom random)
 {
@@ -38,7 +38,8 @@ internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine re
 
     private void Judge(RequestResult answer, Action<RequestResult> judged)
     {
-        if (answer is not { Outcome: Outcome.Unknown, Reply: null } || _client.Link is not { WasClosedByServer: true } link || _witness is not { } witness || witness.Address != link.Address)
+        if (answer is not { Outcome: Outcome.Unknown, Reply: null } || _client.Link is not { WasClosedByServer: true } link || _witness is not { } witness
+            || witness.Address != link.Address)
         {
             judged(answer);
             return;
@@ -47,7 +48,8 @@ internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine re
         {
             if (witness.IsOpen)
             {
-                witness.Call(["PING"], context.Options.TimeoutMaxMs, reply => judged(reply is null ? answer : answer with { Outcome = Outcome.Refused, Server = $"{link}, which lives and has hung up" }));
+                witness.Call(["PING"], context.Options.TimeoutMaxMs,
+                    reply => judged(reply is null ? answer : answer with { Outcome = Outcome.Refused, Server = $"{link}, which lives and has hung up" }));
             }
             else
             {

@@ -123,7 +123,9 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
     private bool IsDurable(RequestResult answer) => !context.MayHaveLostSince(answer.SentMs) && !context.Target.MayEvict(hasExpiry: false);
 
     private long ValueOf(RequestResult answer) =>
-        answer.Result.IsNull ? 0 : long.TryParse(answer.Result.Text, CultureInfo.InvariantCulture, out var value) ? value : throw Violation($"{answer}, which is not a number");
+        answer.Result.IsNull ? 0 : long.TryParse(answer.Result.Text, CultureInfo.InvariantCulture, out var value)
+            ? value
+            : throw Violation($"{answer}, which is not a number");
 
     private InvariantViolation Violation(string problem) => new("counter", $"{_key}: {problem}");
 

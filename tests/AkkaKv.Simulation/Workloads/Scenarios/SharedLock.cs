@@ -83,5 +83,6 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
         : Request.Write("EVAL", Release, "1", _key, token);
 
     private bool IsInForce(RequestResult grant) =>
-        context.Queue.NowMs < grant.SentMs + _ttlMs - context.ClockMarginMs && !context.MayHaveLostSince(grant.SentMs) && !context.Target.MayEvict(hasExpiry: true);
+        context.Queue.NowMs < grant.SentMs + _ttlMs - context.ClockMarginMs && !context.MayHaveLostSince(grant.SentMs)
+            && !context.Target.MayEvict(hasExpiry: true);
 }

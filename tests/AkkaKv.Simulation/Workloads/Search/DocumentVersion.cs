@@ -11,7 +11,9 @@ internal sealed class DocumentVersion(long number, OrderedTimestamp sent)
 
     public static IReadOnlyList<string> Fruits { get; } = ["apple", "pear", "plum", "fig", "lime"];
 
-    /// <summary>The FLOAT32 32.0, from which a vector's distance grows with <see cref="Position"/>. Requests are strings, so all bytes of vectors are ASCII.</summary>
+    /// <summary>
+    /// The FLOAT32 32.0, from which a vector's distance grows with <see cref="Position"/>. Requests are strings, so all bytes of vectors are ASCII.
+    /// </summary>
     public static string Origin => "\0\0\0B";
 
     public long Number => number;
@@ -34,16 +36,19 @@ internal sealed class DocumentVersion(long number, OrderedTimestamp sent)
 
     public int Position => (int)(number * 37 % 127);
 
-    public string[] ToHash(string key) => ["HSET", key, "number", $"{number}", "color", Color, "words", $"ripe {Fruit}", "position", $"{Position}", "vector", $"\0\0{(char)Position}B"];
+    public string[] ToHash(string key) =>
+        ["HSET", key, "number", $"{number}", "color", Color, "words", $"ripe {Fruit}", "position", $"{Position}", "vector", $"\0\0{(char)Position}B"];
 
     public string[] ToJson(string key) =>
     [
         "JSON.SET", key, "$",
-        string.Create(CultureInfo.InvariantCulture, $$"""{"number":{{number}},"color":"{{Color}}","words":"ripe {{Fruit}}","position":{{Position}},"vector":[{{32 + (Position / 4.0)}}]}"""),
+        string.Create(CultureInfo.InvariantCulture,
+            $$"""{"number":{{number}},"color":"{{Color}}","words":"ripe {{Fruit}}","position":{{Position}},"vector":[{{32 + (Position / 4.0)}}]}"""),
     ];
 
     public override string ToString() =>
-        $"{(IsDeletion ? "deletion" : $"{number} ({Color}, {Fruit}, position {Position})")}{(TtlMs is null ? "" : $" for {TtlMs} ms")}, sent at {sent.Ms}, confirmed at {Confirmed?.Ms}";
+        $"{(IsDeletion ? "deletion" : $"{number} ({Color}, {Fruit}, position {Position})")}{(TtlMs is null ? "" : $" for {TtlMs} ms")}, sent at {sent.Ms}, "
+            + $"confirmed at {Confirmed?.Ms}";
 }
 
 /// <summary>A true time, with a number that orders the events of one millisecond.</summary>

@@ -2,7 +2,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Search;
 
-/// <summary>Creates an index, adds a field and an alias, and drops it, each time under a new name. It repeats a command until that is acknowledged, and then all shards must agree.</summary>
+/// <summary>
+/// Creates an index, adds a field and an alias, and drops it, each time under a new name. It repeats a command until that is acknowledged, and then all shards
+/// must agree.
+/// </summary>
 internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom random)
 {
     private const long PauseMs = 250;

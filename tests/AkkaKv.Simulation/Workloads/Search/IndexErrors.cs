@@ -9,7 +9,8 @@ internal static class IndexErrors
     public static bool IsUnknown(RespValue? reply) => Says(reply, "no such index");
 
     /// <summary>A shard lacks the index, or a field of it.</summary>
-    public static bool IsIncomplete(RespValue? reply) => IsUnknown(reply) || Says(reply, "lacks this index") || Says(reply, "define this index differently") || Says(reply, "unknown field");
+    public static bool IsIncomplete(RespValue? reply) =>
+        IsUnknown(reply) || Says(reply, "lacks this index") || Says(reply, "define this index differently") || Says(reply, "unknown field");
 
     /// <summary>A frozen or slow master has given the query up.</summary>
     public static bool IsTimeout(RespValue? reply) => Says(reply, "timeout");

@@ -26,7 +26,8 @@ internal sealed class IndexedKey(WorkloadContext context, string name)
         var settled = _writes.FindLast(write => write.Confirmed?.Order < began.Order && !context.MayHaveLostSince(write.Sent.Ms));
         var possible = _writes.FindAll(write => !write.IsRefused && !(write.Confirmed?.Order < settled?.Sent.Order));
         var versions = possible.FindAll(write => !write.IsDeletion && !(began.Ms > write.Confirmed?.Ms + write.TtlMs + context.ClockMarginMs));
-        return new KeyStates(versions, MayBeMissing: versions.Count == 0 || versions.Count < possible.Count || versions.Exists(MayVanish), MayChange: possible.Count > 1);
+        return new KeyStates(
+            versions, MayBeMissing: versions.Count == 0 || versions.Count < possible.Count || versions.Exists(MayVanish), MayChange: possible.Count > 1);
     }
 
     public override string ToString() => $"{name} with the writes {string.Join("; ", _writes.Skip(1).Where(write => !write.IsRefused).TakeLast(4))}";

@@ -10,7 +10,8 @@ namespace AkkaKv.Simulation.Workloads.Search;
 /// <param name="began">When the query was sent.</param>
 /// <param name="now">When it was answered.</param>
 /// <param name="matches">The query's filter.</param>
-internal sealed class ScanComparison(RequestResult answer, IReadOnlyList<IndexedKey> keys, OrderedTimestamp began, OrderedTimestamp now, Func<DocumentVersion, bool> matches)
+internal sealed class ScanComparison(
+    RequestResult answer, IReadOnlyList<IndexedKey> keys, OrderedTimestamp began, OrderedTimestamp now, Func<DocumentVersion, bool> matches)
 {
     private readonly Dictionary<string, (IndexedKey Key, KeyStates States)> _keys = keys.ToDictionary(key => key.Name, key => (key, key.StatesSince(began)));
 
@@ -49,7 +50,8 @@ internal sealed class ScanComparison(RequestResult answer, IReadOnlyList<Indexed
         foreach (var (place, row) in rows.Index().Where(row => _keys[row.Item.Key].States.Certain is not null))
         {
             var position = row.Version.Position;
-            if (position < last || offset + place + changing < Certain.Count(other => other.Version.Position < position) || offset + place >= CountPossible(other => other.Position <= position))
+            if (position < last || offset + place + changing < Certain.Count(other => other.Version.Position < position)
+                || offset + place >= CountPossible(other => other.Position <= position))
             {
                 throw Violation($"{_keys[row.Key].Key} is not in its place");
             }
@@ -116,9 +118,11 @@ internal sealed class ScanComparison(RequestResult answer, IReadOnlyList<Indexed
 
     /// <summary>The keys that match all the time, whether they change or not.</summary>
     private IEnumerable<IndexedKey> Steady(Func<DocumentVersion, bool> isCounted) =>
-        _keys.Values.Where(entry => !entry.States.MayBeMissing && entry.States.Versions.TrueForAll(version => matches(version) && isCounted(version))).Select(entry => entry.Key);
+        _keys.Values.Where(entry => !entry.States.MayBeMissing && entry.States.Versions.TrueForAll(version => matches(version) && isCounted(version)))
+            .Select(entry => entry.Key);
 
-    private int CountPossible(Func<DocumentVersion, bool> isCounted) => _keys.Values.Count(entry => entry.States.Versions.Exists(version => matches(version) && isCounted(version)));
+    private int CountPossible(Func<DocumentVersion, bool> isCounted) =>
+        _keys.Values.Count(entry => entry.States.Versions.Exists(version => matches(version) && isCounted(version)));
 
     private void CheckCount(string what, long count, Func<DocumentVersion, bool> isCounted, int countMax = int.MaxValue)
     {

@@ -43,14 +43,16 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
         context.Repeat(random, SearchPauseMs, next => (_createdAtMs is null ? Create : (Action<Action>)Query)(next));
     }
 
-    public void CheckFinal(RequestResult answer) => Check(answer, new OrderedTimestamp(answer.SentMs, long.MaxValue), _ => true, comparison => comparison.CheckAll());
+    public void CheckFinal(RequestResult answer) =>
+        Check(answer, new OrderedTimestamp(answer.SentMs, long.MaxValue), _ => true, comparison => comparison.CheckAll());
 
     private void Create(Action next)
     {
         string[] Field(string name, params string[] type) => isJson ? [$"$.{name}", "AS", name, .. type] : [name, .. type];
         var create = Request.Write(
         [
-            "FT.CREATE", Index, "ON", isJson ? "JSON" : "HASH", "PREFIX", "1", Prefix, "SCHEMA", .. Field("number", "NUMERIC"), .. Field("color", "TAG"), .. Field("words", "TEXT"),
+            "FT.CREATE", Index, "ON", isJson ? "JSON" : "HASH", "PREFIX", "1", Prefix, "SCHEMA", .. Field("number", "NUMERIC"), .. Field("color", "TAG"),
+            .. Field("words", "TEXT"),
             .. Field("position", "NUMERIC", "SORTABLE"), .. Field("vector", "VECTOR", "FLAT", "6", "TYPE", "FLOAT32", "DIM", "1", "DISTANCE_METRIC", "L2"),
         ]);
         _searcher.Send(create, answer =>
@@ -117,20 +119,24 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
         switch (random.Between(0, 4))
         {
             case 0:
-                Ask(Search($"-@color:{{{color}}}{ballast}", "LIMIT", "0", $"{KeyCount}"), version => version.Color != color, comparison => comparison.CheckAll());
+                Ask(Search($"-@color:{{{color}}}{ballast}", "LIMIT", "0", $"{KeyCount}"), version => version.Color != color,
+                    comparison => comparison.CheckAll());
                 break;
             case 1:
                 Ask(Search($"ripe {fruit}{ballast}", "LIMIT", "0", $"{KeyCount}"), version => version.Fruit == fruit, comparison => comparison.CheckAll());
                 break;
             case 2:
-                Ask(Search($"@position:[10 +inf]{ballast}", "SORTBY", "position", "LIMIT", $"{offset}", $"{count}"), version => version.Position >= 10, comparison => comparison.CheckPage(offset, count));
+                Ask(Search($"@position:[10 +inf]{ballast}", "SORTBY", "position", "LIMIT", $"{offset}", $"{count}"), version => version.Position >= 10,
+                    comparison => comparison.CheckPage(offset, count));
                 break;
             case 3:
-                var nearest = Search($"@color:{{{color}}}=>[KNN {count} @vector $from AS distance]", "PARAMS", "2", "from", DocumentVersion.Origin, "SORTBY", "distance", "LIMIT", "0", $"{count}");
+                var nearest = Search($"@color:{{{color}}}=>[KNN {count} @vector $from AS distance]", "PARAMS", "2", "from", DocumentVersion.Origin, "SORTBY",
+                    "distance", "LIMIT", "0", $"{count}");
                 Ask(nearest, version => version.Color == color, comparison => comparison.CheckPage(0, count, totalMax: count));
                 break;
             default:
-                string[] groups = ["FT.AGGREGATE", Index, $"@position:[0 +inf]{ballast}", "LOAD", "1", "@color", "GROUPBY", "1", "@color", "REDUCE", "COUNT", "0", "AS", "count", "DIALECT", "2"];
+                string[] groups = ["FT.AGGREGATE", Index, $"@position:[0 +inf]{ballast}", "LOAD", "1", "@color", "GROUPBY", "1", "@color", "REDUCE", "COUNT",
+                    "0", "AS", "count", "DIALECT", "2"];
                 Ask(groups, _ => true, comparison => comparison.CheckGroups());
                 break;
         }

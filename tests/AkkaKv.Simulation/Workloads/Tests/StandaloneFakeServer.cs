@@ -75,7 +75,8 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
 
     public RespValue Run(params string[] command) => Run(Array.ConvertAll(command, Encoding.UTF8.GetBytes));
 
-    public void Backup() => _backup = [.. Run("KEYS", "*").Items.Select(key => (key.Bytes, Math.Max(0, Run("PEXPIRETIME", key.Text).Integer), Run("DUMP", key.Text).Bytes))];
+    public void Backup() =>
+        _backup = [.. Run("KEYS", "*").Items.Select(key => (key.Bytes, Math.Max(0, Run("PEXPIRETIME", key.Text).Integer), Run("DUMP", key.Text).Bytes))];
 
     /// <summary>Goes back to the backup, as silently as a failover to a replica that lags.</summary>
     public void Restore()

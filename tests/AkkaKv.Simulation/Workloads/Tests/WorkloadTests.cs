@@ -13,7 +13,8 @@ public sealed class WorkloadTests(ITestOutputHelper output)
         var runs = Enumerable.Range(1, 40).Select(seed => Run((ulong)seed)).ToList();
 
         output.WriteLine($"requests {runs.Min(run => run.Requests)} to {runs.Max(run => run.Requests)}, mean {runs.Average(run => run.Requests)}");
-        output.WriteLine($"acknowledged {runs.Sum(run => run.Acknowledged)}, unknown {runs.Sum(run => run.Unknown)}, unchecked groups {runs.Sum(run => run.Unchecked)}");
+        output.WriteLine(
+            $"acknowledged {runs.Sum(run => run.Acknowledged)}, unknown {runs.Sum(run => run.Unknown)}, unchecked groups {runs.Sum(run => run.Unchecked)}");
         Assert.All(runs, run => Assert.True(run.Acknowledged > 100));
         Assert.True(runs.Sum(run => run.Unknown) > runs.Count);
         Assert.True(runs.Sum(run => run.Unchecked) < runs.Count);
@@ -43,7 +44,8 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     [InlineData("UnlistedError", "Lock", "errors")]
     [InlineData("StrayKey", "Strings", "scan")]
     [InlineData("SpuriousEvent", "KeyspaceEvents", "events")]
-    public void A_mistake_of_the_server_is_noticed(string mistake, string kind, string checker) => Assert.Equal(checker, FirstViolation(mistake, kind, keepsWrites: true)?.Checker);
+    public void A_mistake_of_the_server_is_noticed(string mistake, string kind, string checker) =>
+        Assert.Equal(checker, FirstViolation(mistake, kind, keepsWrites: true)?.Checker);
 
     /// <summary>Adding to a Bloom filter or a vector set twice is the same as doing it once.</summary>
     [Fact]
@@ -57,7 +59,8 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     [Theory]
     [InlineData("ExecutedTwice")]
     [InlineData("FalseRefusal")]
-    public void A_state_that_never_was_is_noticed_where_writes_may_be_lost(string mistake) => Assert.Equal("keys", FirstViolation(mistake, "Lists", keepsWrites: false)?.Checker);
+    public void A_state_that_never_was_is_noticed_where_writes_may_be_lost(string mistake) =>
+        Assert.Equal("keys", FirstViolation(mistake, "Lists", keepsWrites: false)?.Checker);
 
     [Fact]
     public void A_write_that_is_lost_after_an_accepted_loss_has_ended_is_noticed()
@@ -86,12 +89,14 @@ public sealed class WorkloadTests(ITestOutputHelper output)
         return violation;
     }
 
-    private static (long Requests, long Acknowledged, long Unknown, int Unchecked, IReadOnlyList<string> Trace) Run(ulong seed, TraceLevel level = TraceLevel.None)
+    private static (long Requests, long Acknowledged, long Unknown, int Unchecked, IReadOnlyList<string> Trace) Run(
+        ulong seed, TraceLevel level = TraceLevel.None)
     {
         var random = new SimulationRandom(seed);
         var (keepsWrites, skewMs) = (random.Chance(0.6), random.Pick(0, 50, 2000));
         var eviction = random.Pick(EvictionPolicy.NoEviction, EvictionPolicy.NoEviction, EvictionPolicy.VolatileLru, EvictionPolicy.AllKeysLru);
-        using var world = new StandaloneWorld(seed, WorkloadOptions.Draw(random) with { Database = 0 }, InjectedServerBug.None, keepsWrites, eviction, skewMs, level);
+        using var world = new StandaloneWorld(
+            seed, WorkloadOptions.Draw(random) with { Database = 0 }, InjectedServerBug.None, keepsWrites, eviction, skewMs, level);
         var server = world.Server;
         server.FaultRate = random.Pick(0, 0.002, 0.01);
         if (random.Chance(0.6))

@@ -8,7 +8,9 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-/// <summary>A target that executes each command at once on an engine in import-mode. It always reports itself full, so it sees every position at which a batch may end.</summary>
+/// <summary>
+/// A target that executes each command at once on an engine in import-mode. It always reports itself full, so it sees every position at which a batch may end.
+/// </summary>
 internal sealed class EngineTarget : ITarget
 {
     public const string EndOfBatch = "|";
@@ -49,7 +51,8 @@ internal sealed class EngineTarget : ITarget
         Require("SELECT", "0");
     }
 
-    public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Write(database, new OwnedArguments("SET"u8.ToArray(), key.ToArray(), value.ToArray()).View);
+    public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
+        Write(database, new OwnedArguments("SET"u8.ToArray(), key.ToArray(), value.ToArray()).View);
 
     public ValueTask MakeRoomAsync(CancellationToken stop)
     {

@@ -67,7 +67,8 @@ public sealed class IndexReplayTests : ReplayTest
     [Fact]
     public async Task The_stream_of_Redis_8_brings_the_indexes_that_are_served()
     {
-        Source.Append("_FT._CREATEIFNX i SKIPINITIALSCAN SCHEMA f TAG", "_FT._CREATEIFNX shapes SCHEMA area GEOSHAPE", "_FT.DICTADD words a", "FT.SUGADD hints a 1", "SET s 1");
+        Source.Append("_FT._CREATEIFNX i SKIPINITIALSCAN SCHEMA f TAG", "_FT._CREATEIFNX shapes SCHEMA area GEOSHAPE", "_FT.DICTADD words a",
+            "FT.SUGADD hints a 1", "SET s 1");
         await AdvanceAsync(Source.At());
         Assert.Equal(("i", "s=1"), (Names, Strings));
     }

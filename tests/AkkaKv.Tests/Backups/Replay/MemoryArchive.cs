@@ -43,5 +43,6 @@ internal sealed class MemoryArchive : IArchiveReader
         return Cut([.. _chains[chainId].Log[(int)fromOffset..(int)toOffset]]);
     }
 
-    private static IAsyncEnumerable<ReadOnlyMemory<byte>> Cut(byte[] bytes) => bytes.Chunk(PieceBytes).Select(piece => (ReadOnlyMemory<byte>)piece).ToAsyncEnumerable();
+    private static IAsyncEnumerable<ReadOnlyMemory<byte>> Cut(byte[] bytes) =>
+        bytes.Chunk(PieceBytes).Select(piece => (ReadOnlyMemory<byte>)piece).ToAsyncEnumerable();
 }

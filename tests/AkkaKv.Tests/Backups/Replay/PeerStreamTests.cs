@@ -14,8 +14,10 @@ public sealed class PeerStreamTests : ReplayTest
     /// <summary>Forms that a client could not send as they are propagated. Each server refuses some of them.</summary>
     private static readonly string[] OddForms =
     [
-        "XADD x IDMP p i * f v", "XADD x IDMP p i * f v", "XADD x MAXLEN ~ 5 LIMIT 9 * f v", "XGROUP CREATE x g 0", "XREADGROUP GROUP g c STREAMS x >", "HSET h a 1 b 2",
-        "HEXPIRE h 900 FIELDS 1 a", "HSETEX h EX 800 EX 900 FIELDS 1 c 3", "HPERSIST h anything 1 c", "MSETEX 2 a 1 b 2 EX 900", "SADD set a", "SADD numbers 1", "ZADD z 1 a", "RPUSH l a",
+        "XADD x IDMP p i * f v", "XADD x IDMP p i * f v", "XADD x MAXLEN ~ 5 LIMIT 9 * f v", "XGROUP CREATE x g 0", "XREADGROUP GROUP g c STREAMS x >",
+        "HSET h a 1 b 2",
+        "HEXPIRE h 900 FIELDS 1 a", "HSETEX h EX 800 EX 900 FIELDS 1 c 3", "HPERSIST h anything 1 c", "MSETEX 2 a 1 b 2 EX 900", "SADD set a", "SADD numbers 1",
+        "ZADD z 1 a", "RPUSH l a",
     ];
 
     [RequiresProgram("redis-server")]

@@ -37,7 +37,8 @@ public abstract class ReplayTest : IDisposable
 
     /// <summary>The target's keys as "a=1 b=2", if all are strings in database 0.</summary>
     private protected string Strings =>
-        string.Join(' ', KeysOf(Target.Node).Select(it => Encoding.Latin1.GetString(it.Key)).Order(StringComparer.Ordinal).Select(key => $"{key}={Target.Node.Do("GET", key).Text}"));
+        string.Join(' ', KeysOf(Target.Node).Select(it => Encoding.Latin1.GetString(it.Key)).Order(StringComparer.Ordinal)
+            .Select(key => $"{key}={Target.Node.Do("GET", key).Text}"));
 
     public void Dispose()
     {
@@ -59,7 +60,8 @@ public abstract class ReplayTest : IDisposable
         return keys;
     }
 
-    private protected static SlotSet SlotsOf(params string[] keys) => new(keys.Select(key => KeySlot.Of(Encoding.Latin1.GetBytes(key))).Select(slot => new SlotRange(slot, slot)));
+    private protected static SlotSet SlotsOf(params string[] keys) =>
+        new(keys.Select(key => KeySlot.Of(Encoding.Latin1.GetBytes(key))).Select(slot => new SlotRange(slot, slot)));
 
     private protected Replayer CreateReplayer(byte[]? match = null) => new(Loop, Archive, Target, new JobProgress()) { Match = match };
 

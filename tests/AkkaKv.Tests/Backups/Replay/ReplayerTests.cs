@@ -45,7 +45,8 @@ public sealed class ReplayerTests : ReplayTest
         batch.Add(0, [.. "JSON.MSET a $ 1 b $ 2 {a}2 $ 3 a $ 4".Split(' ').Select(Encoding.ASCII.GetBytes)]);
         Assert.Equal(
             ["JSON.MSET a $ 1 {a}2 $ 3 a $ 4", "JSON.MSET b $ 2"],
-            Enumerable.Range(0, batch.Count).Select(index => string.Join(' ', Encoding.ASCII.GetString(batch.BytesOf(index)).Split("\r\n")[1..^1].Chunk(2).Select(word => word[1]))));
+            Enumerable.Range(0, batch.Count)
+                .Select(index => string.Join(' ', Encoding.ASCII.GetString(batch.BytesOf(index)).Split("\r\n")[1..^1].Chunk(2).Select(word => word[1]))));
     }
 
     [Fact]
@@ -174,8 +175,10 @@ public sealed class ReplayerTests : ReplayTest
     [Fact]
     public async Task Commands_of_slot_migrations_are_translated_and_those_without_data_are_skipped()
     {
-        Source.Append("MSETEX 5 a 1 b 1 c 1 d 1 e 1 KEEPTTL", "PING", "REPLCONF GETACK *", "PUBLISH a m", "SPUBLISH a m", "CONFIG SET maxmemory 1", "ACL DELUSER u", "SCRIPT FLUSH");
-        Source.Append("CLUSTER SYNCSLOTS FINISH", "CLUSTER SETSLOT 1 STABLE", $"CLUSTER FLUSHSLOT {SlotsOf("a")} ASYNC", $"TRIMSLOTS RANGES 1 {SlotsOf("b")} {SlotsOf("b")}");
+        Source.Append("MSETEX 5 a 1 b 1 c 1 d 1 e 1 KEEPTTL", "PING", "REPLCONF GETACK *", "PUBLISH a m", "SPUBLISH a m", "CONFIG SET maxmemory 1",
+            "ACL DELUSER u", "SCRIPT FLUSH");
+        Source.Append("CLUSTER SYNCSLOTS FINISH", "CLUSTER SETSLOT 1 STABLE", $"CLUSTER FLUSHSLOT {SlotsOf("a")} ASYNC",
+            $"TRIMSLOTS RANGES 1 {SlotsOf("b")} {SlotsOf("b")}");
         Source.Append("INCRBY b 5", $"SFLUSH {SlotsOf("c")} {SlotsOf("c")} SYNC");
         Other.Do("SET f 7");
         Source.Call("RESTORE-ASKING", "f", "0", Encoding.Latin1.GetString(Other.Call("DUMP", "f").Bytes));
@@ -199,7 +202,8 @@ public sealed class ReplayerTests : ReplayTest
         Source.Append("SET a 1", line);
         using var check = new VerifyingTarget(Loop, databases: 9);
 
-        var failure = await Assert.ThrowsAsync<BackupException>(() => Loop.RunAsync(() => Replayer.CheckAsync(new RestorePoint(0, [Source.At()], true, []), check, default)));
+        var failure = await Assert.ThrowsAsync<BackupException>(
+            () => Loop.RunAsync(() => Replayer.CheckAsync(new RestorePoint(0, [Source.At()], true, []), check, default)));
 
         Assert.Matches($"chain-0.rdb.*{reason}", failure.Message);
         Assert.Empty(Target.Calls);
@@ -229,7 +233,8 @@ public sealed class ReplayerTests : ReplayTest
         Target.Lost = SlotsOf("a");
         Assert.Equal(1, await CountLibrariesAsync());
 
-        static void Load(RecordedShard shard, string name) => shard.Call("FUNCTION", "LOAD", $"#!lua name={name}\nredis.register_function('{name}', function() end)");
+        static void Load(RecordedShard shard, string name) =>
+            shard.Call("FUNCTION", "LOAD", $"#!lua name={name}\nredis.register_function('{name}', function() end)");
 
         async Task<int> CountLibrariesAsync()
         {
@@ -252,7 +257,8 @@ public sealed class ReplayerTests : ReplayTest
             var (a, b, c, database) = (Pick(), Pick(), Pick(), random.Next(3));
             string[] lines =
             [
-                $"SADD {a} {step} m", $"SADD {a} {step}", $"RENAME {a} {b}", $"SUNIONSTORE {a} {b} {c}", $"SMOVE {a} {b} m", $"COPY {a} {b} DB {database} REPLACE", $"MOVE {a} {database}",
+                $"SADD {a} {step} m", $"SADD {a} {step}", $"RENAME {a} {b}", $"SUNIONSTORE {a} {b} {c}", $"SMOVE {a} {b} m",
+                $"COPY {a} {b} DB {database} REPLACE", $"MOVE {a} {database}",
                 $"DEL {a} {b}", $"MSETNX {a} {step} {b} {step}", $"SELECT {database}", step % 5 == 0 ? "FLUSHDB" : $"SWAPDB {database} {random.Next(3)}",
             ];
             Source.Call(lines[random.Next(lines.Length)].Split(' '));

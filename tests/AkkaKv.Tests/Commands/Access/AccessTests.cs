@@ -195,7 +195,8 @@ public sealed class AccessTests : IDisposable
         TestClient alice = _node.Connect();
         alice.Line("AUTH alice x");
         Assert.Equal("OK", alice.Do("EVAL", "return redis.call('set', 'a', '1')", "1", "a").ToString());
-        Assert.Contains("can't access at least one of the keys", alice.Do("EVAL", "return redis.call('set', 'b', '1')", "1", "a").ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "can't access at least one of the keys", alice.Do("EVAL", "return redis.call('set', 'b', '1')", "1", "a").ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -219,7 +220,8 @@ public sealed class AccessTests : IDisposable
     public void Described_rules_give_the_same_user_again()
     {
         Random random = new(1);
-        string[] rules = ["+@all", "-@all", "+@read", "-@write", "+@fast", "-@slow", "-@dangerous", "+@hash", "+get", "-set", "+config|get", "-client", "+select|0", "~a*", "%R~b*", "resetkeys", "&c*"];
+        string[] rules = ["+@all", "-@all", "+@read", "-@write", "+@fast", "-@slow", "-@dangerous", "+@hash", "+get", "-set", "+config|get", "-client",
+            "+select|0", "~a*", "%R~b*", "resetkeys", "&c*"];
         for (int i = 0; i < 100; i++)
         {
             string[] drawn = [.. Enumerable.Range(0, random.Next(1, 8)).Select(_ => rules[random.Next(rules.Length)])];
@@ -302,6 +304,7 @@ public sealed class AccessTests : IDisposable
         _node.Line("ACL SETUSER alice resetchannels &news reset");
         Assert.Equal("\"&*\"", _node.Do("ACL", "GETUSER", "alice")[9].ToString());
         _node.Line("ACL SETUSER default reset");
-        Assert.Equal("&*", _node.Engine.Definitions.GetUserLines().Split('\n').First(line => line.StartsWith("user default", StringComparison.Ordinal)).Split(' ').First(word => word[0] == '&'));
+        Assert.Equal("&*", _node.Engine.Definitions.GetUserLines().Split('\n').First(line => line.StartsWith("user default", StringComparison.Ordinal))
+            .Split(' ').First(word => word[0] == '&'));
     }
 }

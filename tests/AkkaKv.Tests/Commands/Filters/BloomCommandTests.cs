@@ -90,7 +90,8 @@ public sealed class BloomCommandTests : IDisposable
         Assert.Equal(3, _node.Sum("BF.INSERT f CAPACITY 3 NONSCALING ITEMS", ["a", "b", "c"]));
         Assert.Equal("[(integer) 0, (error) ERR non scaling filter is full]", _node.Line("BF.MADD f a d b"));
         Assert.Equal("(error) ERR non scaling filter is full", _node.Line("BF.ADD f d"));
-        Assert.Equal("[Capacity, (integer) 3, Size, (integer) 104, Number of filters, (integer) 1, Number of items inserted, (integer) 3, Expansion rate, (nil)]", _node.Line("BF.INFO f"));
+        Assert.Equal("[Capacity, (integer) 3, Size, (integer) 104, Number of filters, (integer) 1, Number of items inserted, (integer) 3, Expansion rate, "
+            + "(nil)]", _node.Line("BF.INFO f"));
     }
 
     [Fact]

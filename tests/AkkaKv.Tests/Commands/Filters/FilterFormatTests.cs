@@ -16,7 +16,8 @@ public sealed class FilterFormatTests : IDisposable
     private const int FooterLength = 10;
 
     // The filters of the examples for SCANDUMP in Redis's documentation, which have "item1".
-    private static readonly object[] BloomFields = [1, 1, 5, 2, 10, 0.05, 5, BitConverter.UInt64BitsToDouble(0x4018f0de9ed4f74a), 64, 0, Bytes("0108008000042000"), 1];
+    private static readonly object[] BloomFields = [1, 1, 5, 2, 10, 0.05, 5, BitConverter.UInt64BitsToDouble(0x4018f0de9ed4f74a), 64, 0,
+        Bytes("0108008000042000"), 1];
     private static readonly object[] CuckooFields = [1, 4, 1, 0, 2, 20, 1, 4, Bytes("0000000007000000")];
 
     private readonly TestNode _node = new();

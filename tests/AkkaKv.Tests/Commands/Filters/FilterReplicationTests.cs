@@ -21,7 +21,8 @@ public sealed class FilterReplicationTests : IDisposable
     [Fact]
     public void A_replica_with_other_settings_gets_the_same_filters()
     {
-        _replica.Line("CONFIG SET bf-error-rate 0.2 bf-initial-size 3 bf-expansion-factor 0 cf-bucket-size 9 cf-max-iterations 1 cf-expansion-factor 4 cf-max-expansions 1");
+        _replica.Line("CONFIG SET bf-error-rate 0.2 bf-initial-size 3 bf-expansion-factor 0 cf-bucket-size 9 cf-max-iterations 1 cf-expansion-factor 4 "
+            + "cf-max-expansions 1");
         string[] creations =
         [
             "BF.ADD b0 x", "BF.MADD b1 x y", "BF.INSERT b2 NONSCALING ITEMS x", "BF.RESERVE b3 0.01 10",

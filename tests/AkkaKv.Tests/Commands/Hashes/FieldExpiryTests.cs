@@ -66,8 +66,10 @@ public sealed class FieldExpiryTests : IDisposable
     {
         Use(encoding);
         _node.Line("CONFIG RESETSTAT");
-        foreach (string line in (string[])["HGET h a", "HMGET h a b", "HLEN h", "HGETALL h", "HKEYS h", "HVALS h", "HEXISTS h a", "HSTRLEN h a", "HRANDFIELD h 5", "HSCAN h 0", "HSETNX h a 9",
-            "HINCRBY h a 5", "HINCRBYFLOAT h a 5", "HSET h a 9", "HDEL h a b", "HTTL h FIELDS 2 a b", "HPERSIST h FIELDS 2 a b", "HEXPIRE h 5 FIELDS 2 a b", "SORT l BY h->* GET h->*", "COPY h copy"])
+        foreach (string line in (string[])["HGET h a", "HMGET h a b", "HLEN h", "HGETALL h", "HKEYS h", "HVALS h", "HEXISTS h a", "HSTRLEN h a",
+            "HRANDFIELD h 5", "HSCAN h 0", "HSETNX h a 9",
+            "HINCRBY h a 5", "HINCRBYFLOAT h a 5", "HSET h a 9", "HDEL h a b", "HTTL h FIELDS 2 a b", "HPERSIST h FIELDS 2 a b", "HEXPIRE h 5 FIELDS 2 a b",
+            "SORT l BY h->* GET h->*", "COPY h copy"])
         {
             _node.Line("FLUSHALL");
             _node.Line("RPUSH l a b");
@@ -141,7 +143,8 @@ public sealed class FieldExpiryTests : IDisposable
         Assert.Contains("expired_subkeys:301", _node.Do("INFO", "stats").Text);
         string[] propagated = _node.Propagated;
         Assert.All(propagated, command => Assert.StartsWith("HDEL ", command));
-        Assert.Equal(Enumerable.Range(0, 300).Select(i => $"f{i}"), propagated.Where(command => command.StartsWith("HDEL h ", StringComparison.Ordinal)).SelectMany(command => command.Split(' ')[2..]));
+        Assert.Equal(Enumerable.Range(0, 300).Select(i => $"f{i}"),
+            propagated.Where(command => command.StartsWith("HDEL h ", StringComparison.Ordinal)).SelectMany(command => command.Split(' ')[2..]));
         Assert.Equal(["hexpired", "hexpired", "hexpired", "hexpired", "del"], listener.Received().Select(message => message.Items[2].Text!.Split(':')[1]));
     }
 
@@ -149,7 +152,8 @@ public sealed class FieldExpiryTests : IDisposable
     public void Replicas_get_absolute_times_and_only_the_fields_concerned()
     {
         long now = _node.NowMs;
-        foreach (string line in (string[])["HSET h a 1 b 2 c 3", "HEXPIRE h 5 FIELDS 2 a nothing", "HPEXPIRE h 50 NX FIELDS 3 a b nothing", "HPEXPIRE h 50 XX FIELDS 1 c", "HEXPIREAT h 1 FIELDS 3 a nothing c",
+        foreach (string line in (string[])["HSET h a 1 b 2 c 3", "HEXPIRE h 5 FIELDS 2 a nothing", "HPEXPIRE h 50 NX FIELDS 3 a b nothing",
+            "HPEXPIRE h 50 XX FIELDS 1 c", "HEXPIREAT h 1 FIELDS 3 a nothing c",
             "HPERSIST h FIELDS 1 nothing", "HINCRBYFLOAT h b 0.5", "HPERSIST h FIELDS 1 b", "HINCRBYFLOAT h b 0.5"])
         {
             _node.Line(line);

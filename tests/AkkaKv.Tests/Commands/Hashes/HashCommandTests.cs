@@ -32,7 +32,8 @@ public sealed class HashCommandTests : IDisposable
         _node.Line("CONFIG SET notify-keyspace-events EA");
         TestClient listener = _node.Connect();
         listener.DoMany("PSUBSCRIBE", "*");
-        foreach (string line in (string[])["HSET h a 1 b 2", "HSETNX h c 3", "HSETNX h c 4", "HINCRBY h a 1", "HINCRBYFLOAT h a 1.5", "HDEL h a nothing", "HDEL h nothing", "HDEL h b c"])
+        foreach (string line in (string[])["HSET h a 1 b 2", "HSETNX h c 3", "HSETNX h c 4", "HINCRBY h a 1", "HINCRBYFLOAT h a 1.5", "HDEL h a nothing",
+            "HDEL h nothing", "HDEL h b c"])
         {
             _node.Line(line);
         }

@@ -76,7 +76,8 @@ public sealed class MovedKeyTests : IDisposable
     {
         string text = new('x', size);
         Write(100, i => $"XADD hello {i + 1}-1 text {text}");
-        Write("XGROUP CREATE hello group 0", "XREADGROUP GROUP group me COUNT 6 STREAMS hello >", "XNACK hello group FATAL IDS 3 5-1 2-1 4-1", "XDEL hello 2-1");
+        Write(
+            "XGROUP CREATE hello group 0", "XREADGROUP GROUP group me COUNT 6 STREAMS hello >", "XNACK hello group FATAL IDS 3 5-1 2-1 4-1", "XDEL hello 2-1");
         Write("XCFGSET hello IDMP-MAXSIZE 2", "XADD hello IDMP p a * f v", "XADD hello IDMP p b * f v");
         Write($"XDEL hello {_source.NowMs}-0");
         MoveAll();
@@ -134,7 +135,8 @@ public sealed class MovedKeyTests : IDisposable
     [Fact]
     public void Entries_that_a_group_reads_during_the_move_are_counted()
     {
-        Write("XADD hello 1-1 f a", "XADD hello 2-1 f b", "XADD hello 3-1 f c", "XGROUP CREATE hello group 0", "XREADGROUP GROUP group me COUNT 2 STREAMS hello >");
+        Write("XADD hello 1-1 f a", "XADD hello 2-1 f b", "XADD hello 3-1 f c", "XGROUP CREATE hello group 0",
+            "XREADGROUP GROUP group me COUNT 2 STREAMS hello >");
         TestClient connection = _target.StartImport();
 
         // Earlier releases do not send the count.
@@ -150,8 +152,10 @@ public sealed class MovedKeyTests : IDisposable
 
     private void WriteEveryKind()
     {
-        Write("SET {hello}number 42", "SET {hello}text a", $"SET {{hello}}long {Long}", "APPEND {hello}raw 1", "APPEND {hello}raw 2", "INCRBYFLOAT {hello}float 3");
-        Write("PFADD {hello}log a b", "SETBIT {hello}bits 20000 1", "GEOADD {hello}places 13.4 52.5 here", "RPUSH {hello}list a 1", "XADD {hello}stream 1-1 f v");
+        Write("SET {hello}number 42", "SET {hello}text a", $"SET {{hello}}long {Long}", "APPEND {hello}raw 1", "APPEND {hello}raw 2",
+            "INCRBYFLOAT {hello}float 3");
+        Write(
+            "PFADD {hello}log a b", "SETBIT {hello}bits 20000 1", "GEOADD {hello}places 13.4 52.5 here", "RPUSH {hello}list a 1", "XADD {hello}stream 1-1 f v");
         Write("SADD {hello}integers 1 2", "SADD {hello}set a", "SADD {hello}shrunk-set 1 a", "SREM {hello}shrunk-set a");
         Write("ZADD {hello}zset 0.1 a -inf b", $"ZADD {{hello}}shrunk-zset 1 a 2 {Long}", $"ZREM {{hello}}shrunk-zset {Long}");
         Write("HSET {hello}hash f1 a f2 b", $"HSET {{hello}}shrunk-hash f1 {Long}", "HSET {hello}shrunk-hash f1 a");
@@ -188,7 +192,8 @@ public sealed class MovedKeyTests : IDisposable
     {
         _target.NowMs = _source.NowMs - targetBehindMs;
         TestClient connection = _target.StartImport();
-        var dump = new SlotDump(_source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance, SystemWorkers.Instance) { CountsUses = _source.Settings.MaxMemoryPolicy.CountsUses };
+        var dump = new SlotDump(_source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance,
+            SystemWorkers.Instance) { CountsUses = _source.Settings.MaxMemoryPolicy.CountsUses };
         while (!dump.IsComplete)
         {
             _target.Send(connection, dump.WritePiece());

@@ -27,7 +27,8 @@ internal static class SlotMoveFixture
     {
         foreach (SlotMap map in maps)
         {
-            node.Engine.Slots.Learn(ClusterView.Unknown.With(map).With([.. map.Shards.Select(shard => new Shard(shard, 0, AddressOf(shard), []))]), 0, node.NowMs);
+            node.Engine.Slots.Learn(
+                ClusterView.Unknown.With(map).With([.. map.Shards.Select(shard => new Shard(shard, 0, AddressOf(shard), []))]), 0, node.NowMs);
         }
     }
 

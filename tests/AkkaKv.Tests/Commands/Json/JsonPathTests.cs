@@ -105,7 +105,8 @@ public sealed class JsonPathTests : JsonNodeTest
     public void An_error_points_into_the_path()
     {
         Given("{}");
-        Assert.Equal("Error occurred on position 4, `$.a[ ---->>>> $]`, expected one of the following: '<string>[,<string>,...]', '<number>', ['start:end:steps'], '*'.", Get("$.a[$]"));
+        Assert.Equal("Error occurred on position 4, `$.a[ ---->>>> $]`, expected one of the following: '<string>[,<string>,...]', '<number>', "
+            + "['start:end:steps'], '*'.", Get("$.a[$]"));
         Assert.Equal("Error occurred on position 4, `$.a. <<<<----`, expected one of the following: <string>, '*'.", Get("a."));
     }
 }

@@ -62,7 +62,8 @@ public sealed class JsonPatternTests
     }
 
     private static string Alternatives(Random random, int depth) =>
-        string.Join('|', Enumerable.Range(0, random.Next(1, 3)).Select(_ => string.Concat(Enumerable.Range(0, random.Next(1, 5)).Select(_ => Piece(random, depth)))));
+        string.Join(
+            '|', Enumerable.Range(0, random.Next(1, 3)).Select(_ => string.Concat(Enumerable.Range(0, random.Next(1, 5)).Select(_ => Piece(random, depth)))));
 
     private static string Piece(Random random, int depth)
     {

@@ -11,7 +11,8 @@ public sealed class JsonWriteTests : JsonNodeTest
     [InlineData("{}", "JSON.SET j $['x\\'y'] 2", "OK", "{`x'y`:2}")]
     [InlineData("{`a`:{`a`:1},`b`:{`a`:2}}", "JSON.SET j $..a 0", "OK", "{`a`:0,`b`:{`a`:0}}")]
     [InlineData("{}", "JSON.SET j $ [2049.0,0.5] FPHA fp16", "OK", "[2048.0,0.5]")]
-    [InlineData("{`a`:1,`b`:{`c`:1,`d`:2}}", "JSON.MERGE j $ {`a`:{`x`:null,`y`:[null]},`b`:{`c`:null,`e`:3},`f`:{`g`:{`h`:null}},`i`:null}", "OK", "{`a`:{`y`:[null]},`b`:{`d`:2,`e`:3},`f`:{`g`:{}}}")]
+    [InlineData("{`a`:1,`b`:{`c`:1,`d`:2}}", "JSON.MERGE j $ {`a`:{`x`:null,`y`:[null]},`b`:{`c`:null,`e`:3},`f`:{`g`:{`h`:null}},`i`:null}", "OK",
+        "{`a`:{`y`:[null]},`b`:{`d`:2,`e`:3},`f`:{`g`:{}}}")]
     [InlineData("{`a`:1}", "JSON.MERGE j $.a null", "OK", "{`a`:null}")]
     [InlineData("{`a`:1}", "JSON.MERGE j $.b {`c`:null}", "OK", "{`a`:1,`b`:{`c`:null}}")]
     [InlineData("{`a`:{`x`:1,`a`:{`x`:2}}}", "JSON.MERGE j $..a {`x`:null,`y`:3}", "OK", "{`a`:{`a`:{`y`:3},`y`:3}}")]

@@ -83,7 +83,8 @@ internal sealed class RandomJson(int seed)
         {
             (ModelPath before, ModelPath step) = (path, Step(filters));
             path = Random.Next(4) == 0
-                ? new ModelPath($"{before.Text}..{step.Text.TrimStart('.')}", place => before.Select(place).SelectMany(found => found.WithDescendants).SelectMany(step.Select))
+                ? new ModelPath($"{before.Text}..{step.Text.TrimStart('.')}",
+                    place => before.Select(place).SelectMany(found => found.WithDescendants).SelectMany(step.Select))
                 : new ModelPath(before.Text + step.Text, place => before.Select(place).SelectMany(step.Select));
         }
 
@@ -104,7 +105,8 @@ internal sealed class RandomJson(int seed)
                 string text = names is [{ Length: 1 } name] ? "." + name : $"[{string.Join(", ", names.Select(name => $"'{name}'"))}]";
                 return new ModelPath(text, place => names.SelectMany(name => place.Children.Where(child => child.Name == name)));
             case 2:
-                return new ModelPath($"[{string.Join(',', indexes)}]", place => indexes.SelectMany(index => Elements(place, (at, count) => at == Clamp(index, count))));
+                return new ModelPath(
+                    $"[{string.Join(',', indexes)}]", place => indexes.SelectMany(index => Elements(place, (at, count) => at == Clamp(index, count))));
             case 3:
                 return new ModelPath($"[{start}:{end}:{stride}]", place => Elements(place, (at, count) =>
                     at >= Clamp(start ?? 0, count) && at < Clamp(end ?? count, count) && (at - Clamp(start ?? 0, count)) % stride == 0));
@@ -130,6 +132,7 @@ internal sealed class RandomJson(int seed)
         string comparison = Pick(["", "==", "!=", "<", "<=", ">", ">="]);
         return comparison == ""
             ? (left.Text, place => left.Select(place).Any())
-            : (left.Text + comparison + right.Text, place => left.Select(place).Any(one => right.Select(place).Any(other => Compare(comparison, one, other))) != (comparison == "!="));
+            : (left.Text + comparison + right.Text,
+                place => left.Select(place).Any(one => right.Select(place).Any(other => Compare(comparison, one, other))) != (comparison == "!="));
     }
 }

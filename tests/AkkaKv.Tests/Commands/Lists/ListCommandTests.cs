@@ -17,7 +17,8 @@ public sealed class ListCommandTests : IDisposable
     [InlineData("LSET l 5 x", "(error) ERR index out of range")]
     [InlineData("LINDEX missing abc", "(nil)")]
     [InlineData("LINSERT l NEAR a b", "(error) ERR syntax error")]
-    [InlineData("LPOS l a RANK 0", "(error) ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list")]
+    [InlineData("LPOS l a RANK 0",
+        "(error) ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list")]
     [InlineData("LMPOP 0 l LEFT", "(error) ERR numkeys should be greater than 0")]
     [InlineData("LMPOP 5 l LEFT", "(error) ERR syntax error")]
     [InlineData("LMPOP 1 l LEFT COUNT 0", "(error) ERR count should be greater than 0")]

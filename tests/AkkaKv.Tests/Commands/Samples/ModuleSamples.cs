@@ -4,5 +4,6 @@ namespace AkkaKv.Tests.Commands.Samples;
 internal static class ModuleSamples
 {
     public static readonly CommandSample[] All =
-        [.. JsonSamples.All, .. BloomSamples.All, .. CuckooSamples.All, .. CountMinSamples.All, .. TopKSamples.All, .. TDigestSamples.All, .. VectorSetSamples.All, .. SearchSamples.All];
+        [.. JsonSamples.All, .. BloomSamples.All, .. CuckooSamples.All, .. CountMinSamples.All, .. TopKSamples.All, .. TDigestSamples.All,
+            .. VectorSetSamples.All, .. SearchSamples.All];
 }

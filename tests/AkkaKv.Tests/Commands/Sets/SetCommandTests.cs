@@ -140,7 +140,8 @@ public sealed class SetCommandTests : IDisposable
         _node.Line("CONFIG SET notify-keyspace-events KEA");
         TestClient listener = _node.Connect();
         listener.DoMany("PSUBSCRIBE", "__keyevent@0__:*");
-        foreach (string line in (string[])["SADD a 1 2", "SADD a 1", "SREM a 1", "SMOVE a b 2", "SADD a 1 2 3", "SUNIONSTORE c a b", "SINTERSTORE c a missing", "SPOP b", "SPOP a 2", "SPOP a 5"])
+        foreach (string line in (string[])["SADD a 1 2", "SADD a 1", "SREM a 1", "SMOVE a b 2", "SADD a 1 2 3", "SUNIONSTORE c a b", "SINTERSTORE c a missing",
+            "SPOP b", "SPOP a 2", "SPOP a 5"])
         {
             _node.Line(line);
         }

@@ -135,7 +135,8 @@ public sealed class CountMinTests(ITestOutputHelper output) : IDisposable
         Array.ForEach(stream, item => counts[item]++);
         _node.Run("CMS.INITBYPROB c 0.001 0.01", "CMS.INCRBY c " + string.Join(' ', counts.Select((count, item) => $"{item} {count}")));
 
-        double[] errors = [.. _node.Numbers("CMS.QUERY c " + Words(Enumerable.Range(0, Kinds))).Select((estimate, item) => (estimate - counts[item]) / stream.Length)];
+        double[] errors =
+            [.. _node.Numbers("CMS.QUERY c " + Words(Enumerable.Range(0, Kinds))).Select((estimate, item) => (estimate - counts[item]) / stream.Length)];
         output.WriteLine($"mean error {errors.Average()}, largest {errors.Max()}");
         Assert.InRange(errors.Min(), 0, 0.001);
         Assert.InRange(errors.Count(error => error > 0.001), 0, 0.01 * Kinds);

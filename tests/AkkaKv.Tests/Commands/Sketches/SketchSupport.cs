@@ -18,7 +18,8 @@ internal static class SketchSupport
         Assert.All(lines, line => Assert.DoesNotContain("(error)", node.Line(line), StringComparison.Ordinal));
 
     /// <summary>The elements of an array reply, with blanks between them.</summary>
-    public static string Flat(this TestNode node, string line) => string.Join(' ', node.Do(line.Split(' ')).Items.Select(item => item.IsNull ? "nil" : item.Text));
+    public static string Flat(this TestNode node, string line) =>
+        string.Join(' ', node.Do(line.Split(' ')).Items.Select(item => item.IsNull ? "nil" : item.Text));
 
     public static double[] Numbers(this TestNode node, string line) =>
         [.. node.Do(line.Split(' ')).Items.Select(item => double.Parse(item.Text, CultureInfo.InvariantCulture))];

@@ -53,7 +53,8 @@ public sealed class TDigestTests(ITestOutputHelper output) : IDisposable
     {
         // The figures are from a separate model of those rules, not from a Redis server.
         _node.Run("TDIGEST.CREATE t", "TDIGEST.ADD t " + Words(Enumerable.Range(1, 5000).Select(number => Math.Pow(number * 7919 % 10007, 2))));
-        Assert.Equal([49, 11872.134643734644, 6581579.742041585, 25404932.3756149, 81001392.10598032, 99940009], _node.Numbers("TDIGEST.QUANTILE t 0.0005 0.01 0.25 0.5 0.9 0.999"));
+        Assert.Equal([49, 11872.134643734644, 6581579.742041585, 25404932.3756149, 81001392.10598032, 99940009],
+            _node.Numbers("TDIGEST.QUANTILE t 0.0005 0.01 0.25 0.5 0.9 0.999"));
         Assert.Equal([0.0010244514106583073, 0.09581912644505529, 0.706391108696941], _node.Numbers("TDIGEST.CDF t 100.5 1e6 5e7"));
     }
 
@@ -62,7 +63,8 @@ public sealed class TDigestTests(ITestOutputHelper output) : IDisposable
     {
         _node.Run("TDIGEST.CREATE t", "TDIGEST.ADD t 1 2 3 4 5");
         Assert.Equal(
-            "Compression 100 Capacity 610 Merged nodes 0 Unmerged nodes 5 Merged weight 0 Unmerged weight 5 Observations 5 Total compressions 0 Memory usage 9768",
+            "Compression 100 Capacity 610 Merged nodes 0 Unmerged nodes 5 Merged weight 0 Unmerged weight 5 Observations 5 Total compressions 0 Memory "
+                + "usage 9768",
             _node.Flat("TDIGEST.INFO t"));
     }
 

@@ -195,7 +195,8 @@ public sealed class TopKTests(ITestOutputHelper output) : IDisposable
     [InlineData(1, 0.9, 8, 24, "ab")]
     [InlineData(1, 0.9, 8, 24, "")]
     public void A_damaged_list_is_refused(int k, double decay, int bucketBytes, int heapBytes, string item) =>
-        Assert.False(_node.TryLoad("t", ModuleValue("TopK-TYPE", k, 1, 1, decay, new byte[bucketBytes], new byte[heapBytes], item.Select(letter => (byte)letter).ToArray())));
+        Assert.False(_node.TryLoad(
+            "t", ModuleValue("TopK-TYPE", k, 1, 1, decay, new byte[bucketBytes], new byte[heapBytes], item.Select(letter => (byte)letter).ToArray())));
 
     [Fact]
     public void The_most_frequent_items_of_a_Zipf_stream_are_found()

@@ -36,7 +36,8 @@ public sealed class SortedSetCommandTests : IDisposable
         _node.Line("CONFIG SET notify-keyspace-events Ezg");
         TestClient listener = _node.Connect();
         listener.DoMany("PSUBSCRIBE", "*");
-        foreach (string line in (string[])["ZADD z 1 a 2 b", "ZINCRBY z 1 a", "ZADD z XX 5 c", "ZRANGESTORE y z 0 0", "ZREMRANGEBYRANK y 0 0", "ZREM z a", "ZPOPMAX z"])
+        foreach (string line in (string[])["ZADD z 1 a 2 b", "ZINCRBY z 1 a", "ZADD z XX 5 c", "ZRANGESTORE y z 0 0", "ZREMRANGEBYRANK y 0 0",
+            "ZREM z a", "ZPOPMAX z"])
         {
             _node.Line(line);
         }

@@ -155,7 +155,8 @@ public sealed class GroupSnapshotTests
             var reader = new RdbReader(new StoreLoader(loaded));
             reader.Feed(_output.ToArray());
             reader.Complete();
-            return [.. new[] { "s", "s2" }.Select(key => loaded[0].Find(Keyspace.Keys.Of(key))).Select(entry => entry.Exists ? DumpPayload.Create(entry, compress: false).ToArray() : [])];
+            return [.. new[] { "s", "s2" }.Select(key => loaded[0].Find(Keyspace.Keys.Of(key)))
+                .Select(entry => entry.Exists ? DumpPayload.Create(entry, compress: false).ToArray() : [])];
         }
     }
 }

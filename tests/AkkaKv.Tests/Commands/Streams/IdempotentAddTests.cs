@@ -19,7 +19,8 @@ public sealed class IdempotentAddTests : IDisposable
         Assert.Equal($"\"{id}\"", _node.Line("XADD s IDMP p a MAXLEN 0 * f v"));
         Assert.Equal($"\"{id}\"", _node.Line("XADD s IDMP p a * f other"));
         Assert.Equal(
-            ["MULTI", $"XADD s {id} f v", "XCFGSET s IDMP-DURATION 100 IDMP-MAXSIZE 100", $"XIDMPRECORD s p a {id}", "XTRIM s MAXLEN 0", "EXEC"], _node.Propagated);
+            ["MULTI", $"XADD s {id} f v", "XCFGSET s IDMP-DURATION 100 IDMP-MAXSIZE 100", $"XIDMPRECORD s p a {id}", "XTRIM s MAXLEN 0", "EXEC"],
+            _node.Propagated);
     }
 
     [Fact]

@@ -57,8 +57,10 @@ public sealed class LoweredStreamIdTests : IDisposable
             int id = random.Next(1, IdMax);
             string[] requests =
             [
-                $"XADD s {id} f v", $"XADD s {id} g v", $"XDEL s {id}", $"XDEL s {id} {id + 1}", $"XSETID s {id}", $"XSETID s {id} ENTRIESADDED {id} MAXDELETEDID 1", $"XTRIM s MINID {id}",
-                $"XTRIM s MINID {id} ACKED", $"XTRIM s MAXLEN {id / 4} DELREF", $"XREADGROUP GROUP g c{id % 2} STREAMS s >", $"XGROUP SETID s g {id}", $"XACK s g {id}",
+                $"XADD s {id} f v", $"XADD s {id} g v", $"XDEL s {id}", $"XDEL s {id} {id + 1}", $"XSETID s {id}",
+                $"XSETID s {id} ENTRIESADDED {id} MAXDELETEDID 1", $"XTRIM s MINID {id}",
+                $"XTRIM s MINID {id} ACKED", $"XTRIM s MAXLEN {id / 4} DELREF", $"XREADGROUP GROUP g c{id % 2} STREAMS s >", $"XGROUP SETID s g {id}",
+                $"XACK s g {id}",
                 $"XNACK s g FAIL IDS 1 {id} FORCE", $"XCLAIM s g c0 0 {id} FORCE", $"XIDMPRECORD s p i{step % 3} {id}", $"XGROUP DELCONSUMER s g c{id % 2}",
             ];
             _node.Line(requests[random.Next(requests.Length)]);

@@ -12,7 +12,8 @@ public sealed class NewerStreamCommandTests : IDisposable
     public NewerStreamCommandTests()
     {
         Array.ForEach(
-            ["XADD s 1 f a", "XADD s 2 f b", "XADD s 3 f c", "XADD s 4 f d", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >"], command => _node.Line(command));
+            ["XADD s 1 f a", "XADD s 2 f b", "XADD s 3 f c", "XADD s 4 f d", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >"],
+            command => _node.Line(command));
         _node.Replication.DropPropagated();
     }
 
@@ -48,7 +49,8 @@ public sealed class NewerStreamCommandTests : IDisposable
         _node.Line("XNACK s g SILENT IDS 2 4 3");
         _node.Line("XCLAIM s g c 0 2 IDLE 50");
         Assert.Equal("[[\"3-0\", \"\", (integer) -1, (integer) 0]]", _node.Line("XPENDING s g 3 + 1"));
-        Assert.Equal(["4-0", "3-0", "2-0", "1-0", "5-0"], _node.Do("XREADGROUP GROUP g d CLAIM 0 STREAMS s >".Split(' '))[0][1].Items.Select(entry => entry[0].Text));
+        Assert.Equal(
+            ["4-0", "3-0", "2-0", "1-0", "5-0"], _node.Do("XREADGROUP GROUP g d CLAIM 0 STREAMS s >".Split(' '))[0][1].Items.Select(entry => entry[0].Text));
     }
 
     [Fact]

@@ -31,7 +31,8 @@ public sealed class StreamCommandTests : IDisposable
     {
         _node.Line("XGROUP CREATE s g $ MKSTREAM");
         Assert.StartsWith(
-            $"(error) ERR {command} command is not allowed with BLOCK option from scripts", _node.Ask("EVAL", $"return redis.call('{command}', {arguments})", "0"));
+            $"(error) ERR {command} command is not allowed with BLOCK option from scripts",
+            _node.Ask("EVAL", $"return redis.call('{command}', {arguments})", "0"));
     }
 
     [Fact]
@@ -130,7 +131,8 @@ public sealed class StreamCommandTests : IDisposable
         Assert.Equal(["[[\"s\", [[\"1-1\", [\"f\", \"a\"]]]]]"], first.ReceivedText());
         Assert.Empty(second.ReceivedText());
         Assert.Equal(
-            ["XADD s 1-1 f a", "MULTI", $"XCLAIM s g first 0 1-1 TIME {_node.NowMs} RETRYCOUNT 1 FORCE JUSTID LASTID 1-1", "XGROUP SETID s g 1-1 ENTRIESREAD 1", "EXEC"],
+            ["XADD s 1-1 f a", "MULTI", $"XCLAIM s g first 0 1-1 TIME {_node.NowMs} RETRYCOUNT 1 FORCE JUSTID LASTID 1-1",
+                "XGROUP SETID s g 1-1 ENTRIESREAD 1", "EXEC"],
             _node.Propagated);
         _node.Line("XGROUP DESTROY s g");
         Assert.Equal(["(error) NOGROUP the consumer group this client was blocked on no longer exists"], second.ReceivedText());
@@ -156,7 +158,8 @@ public sealed class StreamCommandTests : IDisposable
 
         string[] events = [.. listener.Received().Select(message => message.Items[2].Text!.Split(':')[1])];
         Assert.Equal(
-            ["xgroup-create", "xadd", "xadd", "xtrim", "xgroup-createconsumer", "xgroup-setid", "xgroup-delconsumer", "xdel", "xsetid", "xgroup-destroy"], events);
+            ["xgroup-create", "xadd", "xadd", "xtrim", "xgroup-createconsumer", "xgroup-setid", "xgroup-delconsumer", "xdel", "xsetid", "xgroup-destroy"],
+            events);
     }
 
     [Fact]

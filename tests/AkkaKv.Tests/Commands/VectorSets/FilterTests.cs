@@ -14,9 +14,11 @@ public sealed class FilterTests
 
     private static readonly (string Text, int Level, Func<double, double, double> Apply)[] Operators =
     [
-        ("or", 1, (a, b) => Truth(a != 0 || b != 0)), ("&&", 2, (a, b) => Truth(a != 0 && b != 0)), ("==", 3, (a, b) => Truth(a == b)), ("!=", 3, (a, b) => Truth(a != b)),
+        ("or", 1, (a, b) => Truth(a != 0 || b != 0)), ("&&", 2, (a, b) => Truth(a != 0 && b != 0)), ("==", 3, (a, b) => Truth(a == b)),
+        ("!=", 3, (a, b) => Truth(a != b)),
         ("<", 3, (a, b) => Truth(a < b)), ("<=", 3, (a, b) => Truth(a <= b)), (">", 3, (a, b) => Truth(a > b)), (">=", 3, (a, b) => Truth(a >= b)),
-        ("+", 4, (a, b) => a + b), ("-", 4, (a, b) => a - b), ("*", 5, (a, b) => a * b), ("/", 5, (a, b) => a / b), ("%", 5, (a, b) => a % b), ("**", 6, Math.Pow),
+        ("+", 4, (a, b) => a + b), ("-", 4, (a, b) => a - b), ("*", 5, (a, b) => a * b), ("/", 5, (a, b) => a / b), ("%", 5, (a, b) => a % b),
+        ("**", 6, Math.Pow),
     ];
 
     private readonly FilterProgram _program = new();
@@ -80,7 +82,8 @@ public sealed class FilterTests
     }
 
     [Fact]
-    public void Attributes_of_any_depth_are_read_without_recursion() => Assert.True(Matches("1 in .a", $$"""{"a":[{{new string('[', 200_000)}}{{new string(']', 200_000)}},1]}"""));
+    public void Attributes_of_any_depth_are_read_without_recursion() =>
+        Assert.True(Matches("1 in .a", $$"""{"a":[{{new string('[', 200_000)}}{{new string(']', 200_000)}},1]}"""));
 
     [Fact]
     public void Attributes_that_are_cut_anywhere_match_only_once_the_field_is_complete()

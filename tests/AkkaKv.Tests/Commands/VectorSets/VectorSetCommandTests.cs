@@ -181,8 +181,10 @@ public sealed class VectorSetCommandTests : IDisposable
     {
         string[] lines =
         [
-            "VADD k VALUES 2 1 1.5 a NOQUANT SETATTR {}", "VADD reduced REDUCE 2 VALUES 3 3 2 1 a", "VSIM k ELE a WITHSCORES WITHATTRIBS FILTER .n>1", "VSIM reduced VALUES 3 1 1 1 TRUTH",
-            "VSETATTR k a []", "VGETATTR k a", "VEMB k a", "VEMB k a RAW", "VLINKS k a WITHSCORES", "VINFO k", "VRANGE k - +", "VRANDMEMBER k 2", "VISMEMBER k a", "VREM k a",
+            "VADD k VALUES 2 1 1.5 a NOQUANT SETATTR {}", "VADD reduced REDUCE 2 VALUES 3 3 2 1 a", "VSIM k ELE a WITHSCORES WITHATTRIBS FILTER .n>1",
+            "VSIM reduced VALUES 3 1 1 1 TRUTH",
+            "VSETATTR k a []", "VGETATTR k a", "VEMB k a", "VEMB k a RAW", "VLINKS k a WITHSCORES", "VINFO k", "VRANGE k - +", "VRANDMEMBER k 2",
+            "VISMEMBER k a", "VREM k a",
         ];
         OwnedArguments[] requests = [.. lines.Select(Request)];
         Assert.Equal(0, ManagedMemory.TakenBy(() =>

@@ -143,7 +143,8 @@ public sealed class HashTests
         var state = (run.Store, expected);
         while (!snapshot.IsFinished)
         {
-            snapshot.Continue(5, ref state, static (ref (Store Store, Dictionary<string, Dictionary<string, ModelledField>>[] Expected) it, int index, Entry entry) =>
+            snapshot.Continue(
+                5, ref state, static (ref (Store Store, Dictionary<string, Dictionary<string, ModelledField>>[] Expected) it, int index, Entry entry) =>
             {
                 var seen = new Dictionary<string, ModelledField>();
                 foreach (var field in it.Store[index].ReadHash(entry))

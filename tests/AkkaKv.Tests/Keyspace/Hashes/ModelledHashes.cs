@@ -145,7 +145,8 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
         for (var index = 0; index < Models.Length; index++)
         {
             var expiring = Models[index].Values.Where(model => model.Values.Any(field => field.Expires)).ToList();
-            var next = expiring.SelectMany(model => model.Values).Where(field => field.Expires).Select(field => field.ExpireAtMs).DefaultIfEmpty(Database.NoExpiry).Min();
+            var next = expiring.SelectMany(model => model.Values).Where(field => field.Expires).Select(field => field.ExpireAtMs)
+                .DefaultIfEmpty(Database.NoExpiry).Min();
             Assert.Equal(expiring.Count, Store[index].ExpiringHashCount);
             Assert.Equal(next, Store[index].NextFieldExpiryMs);
         }

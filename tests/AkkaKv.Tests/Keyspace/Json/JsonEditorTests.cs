@@ -165,7 +165,8 @@ public sealed class JsonEditorTests : IDisposable
     public void A_location_that_does_not_exist_throws_instead_of_writing_elsewhere()
     {
         Create(JsonNode.Parse("""{"a":[1],"b":2}"""));
-        Assert.All((int[][])[[2], [-1], [0, 1], [1, 0]], location => Assert.Throws<ArgumentOutOfRangeException>(() => Editor.Replace(location, _parser.Null())));
+        Assert.All(
+            (int[][])[[2], [-1], [0, 1], [1, 0]], location => Assert.Throws<ArgumentOutOfRangeException>(() => Editor.Replace(location, _parser.Null())));
         AssertAsExpected();
     }
 

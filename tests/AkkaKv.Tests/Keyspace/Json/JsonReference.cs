@@ -48,7 +48,8 @@ internal static class JsonReference
         (JsonValueKind.String, JsonKind.String) => expected.ValueEquals(actual.Text),
         (JsonValueKind.Number, JsonKind.Integer) => expected.TryGetInt64(out var integer) && integer == actual.Integer,
         (JsonValueKind.Number, JsonKind.Unsigned) => expected.TryGetUInt64(out var unsigned) && unsigned == actual.Unsigned && unsigned > long.MaxValue,
-        (JsonValueKind.Number, JsonKind.Float) => !IsInteger(expected) && BitConverter.DoubleToInt64Bits(expected.GetDouble()) == BitConverter.DoubleToInt64Bits(actual.Float),
+        (JsonValueKind.Number,
+            JsonKind.Float) => !IsInteger(expected) && BitConverter.DoubleToInt64Bits(expected.GetDouble()) == BitConverter.DoubleToInt64Bits(actual.Float),
         (JsonValueKind.Array, JsonKind.Array) => HasChildren(actual, expected.EnumerateArray().Select(element => ("", element))),
         (JsonValueKind.Object, JsonKind.Object) =>
             HasChildren(actual, expected.EnumerateObject().GroupBy(member => member.Name).Select(members => (members.Key, members.Last().Value))),

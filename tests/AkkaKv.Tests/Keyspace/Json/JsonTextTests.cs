@@ -57,7 +57,8 @@ public sealed class JsonTextTests : IDisposable
     [InlineData(FloatPrecision.BF16, "[0.1]", "[0.10009765625]")]
     [InlineData(FloatPrecision.F32, """{"a":0.1,"b":[0.1],"c":[null,0.1]}""", """{"a":0.1,"b":[0.10000000149011612],"c":[null,0.1]}""")]
     [InlineData(FloatPrecision.F16, "[70000.0]", "value out of range for F16 at line 1 column 8")]
-    public void Arrays_of_numbers_are_rounded_on_request(FloatPrecision precision, string text, string expected) => Assert.Equal(expected, Rewritten(text, precision));
+    public void Arrays_of_numbers_are_rounded_on_request(FloatPrecision precision, string text, string expected) =>
+        Assert.Equal(expected, Rewritten(text, precision));
 
     [Fact]
     public void White_space_goes_where_Redis_puts_it()
@@ -71,7 +72,8 @@ public sealed class JsonTextTests : IDisposable
     public void Values_stay_valid_while_larger_ones_are_parsed()
     {
         int[] lengths = [10, 20_000, 10, 300_000, 1_000_000];
-        var values = Array.ConvertAll(lengths, length => _parser.TryParse(Encoding.ASCII.GetBytes($"[\"\\t{new string('x', length)}\"]"), out var value, out _) ? value : default);
+        var values = Array.ConvertAll(
+            lengths, length => _parser.TryParse(Encoding.ASCII.GetBytes($"[\"\\t{new string('x', length)}\"]"), out var value, out _) ? value : default);
         Assert.Equal(lengths, values.Select(value => value.ElementAt(0).Text.Count((byte)'x')));
     }
 

@@ -116,7 +116,8 @@ internal sealed class ModelledSortedSet : IDisposable
             Set([1, 2, 3], 5);
             Remove(Bytes(before[random.Next(before.Count)].Member));
             var seen = new List<(double, string)>();
-            while (!snapshot.Continue(1, ref seen, (ref List<(double, string)> list, int _, Entry entry) => list.AddRange(Elements(Database.ReadSortedSet(entry).GetEnumerator()))))
+            while (!snapshot.Continue(
+                1, ref seen, (ref List<(double, string)> list, int _, Entry entry) => list.AddRange(Elements(Database.ReadSortedSet(entry).GetEnumerator()))))
             {
                 // Walks the snapshot to its end.
             }

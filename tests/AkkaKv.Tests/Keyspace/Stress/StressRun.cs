@@ -4,7 +4,11 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Stress;
 
-/// <summary>Applies every store operation at random, with ordinary collections as the model. Values of all types are changed, renamed, copied, moved, swapped, expired, removed and flushed, during snapshots, compaction, incremental freeing and the release of free pages. Memory is guarded: freed blocks are poisoned, and a write to one or a second free throws. Nothing may leak.</summary>
+/// <summary>
+/// Applies every store operation at random, with ordinary collections as the model. Values of all types are changed, renamed, copied, moved, swapped, expired,
+/// removed and flushed, during snapshots, compaction, incremental freeing and the release of free pages. Memory is guarded: freed blocks are poisoned, and a
+/// write to one or a second free throws. Nothing may leak.
+/// </summary>
 internal sealed class StressRun : IDisposable
 {
     private const int Databases = 3;
@@ -200,7 +204,8 @@ internal sealed class StressRun : IDisposable
     {
         _nowMs += _random.Next(100);
         var state = (database, model, nowMs: _nowMs);
-        database.ExpireSome(_nowMs, _random.Next(1, 10), ref state, static (ref (Database Database, Dictionary<string, PlainValue> Model, long NowMs) it, Entry entry) =>
+        database.ExpireSome(
+            _nowMs, _random.Next(1, 10), ref state, static (ref (Database Database, Dictionary<string, PlainValue> Model, long NowMs) it, Entry entry) =>
         {
             Assert.True(it.Model.Remove(Text(entry.Key), out var value));
             Assert.True(value.ExpireAtMs < it.NowMs);

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace AkkaKv.Tests.Keyspace.Stress;
 
-/// <summary>Stress test of the store; see <see cref="StressRun"/>. AKKAKV_STRESS_SEEDS runs more seeds than the few that a build has time for, from AKKAKV_STRESS_FIRST_SEED on.</summary>
+/// <summary>
+/// Stress test of the store; see <see cref="StressRun"/>. AKKAKV_STRESS_SEEDS runs more seeds than the few that a build has time for, from
+/// AKKAKV_STRESS_FIRST_SEED on.
+/// </summary>
 public sealed class StressTests
 {
     private const int SeedsInBuild = 4;

@@ -56,7 +56,8 @@ public sealed class ElementTests
     {
         var random = new Random(7);
         var bounds = Enumerable.Range(0, 19).Select(digits => (long)Math.Pow(10, digits)).SelectMany(power => new[] { power - 1, power, power + 1 });
-        foreach (var bound in bounds.Concat(Enumerable.Range(0, 2000).Select(_ => random.NextInt64() >> random.Next(64))).Append(long.MaxValue).Append(long.MinValue))
+        foreach (var bound in bounds.Concat(Enumerable.Range(0, 2000).Select(_ => random.NextInt64() >> random.Next(64))).Append(long.MaxValue)
+            .Append(long.MinValue))
         {
             foreach (var value in new[] { bound, -bound })
             {

@@ -4,7 +4,9 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Values;
 
-/// <summary>Validation of untrusted bytes. It reads through spans of their exact length, which throw on any overrun. A listpack that passes can be walked.</summary>
+/// <summary>
+/// Validation of untrusted bytes. It reads through spans of their exact length, which throw on any overrun. A listpack that passes can be walked.
+/// </summary>
 public sealed class ListpackValidationTests
 {
     private static readonly byte[] Pack = ListpackModel.PackOf(

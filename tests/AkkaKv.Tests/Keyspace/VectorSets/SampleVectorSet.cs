@@ -89,5 +89,6 @@ internal sealed class SampleVectorSet : IDisposable
 
     public void Dispose() => Store.Dispose();
 
-    private float[] Near(float[] centre, float spread) => Array.ConvertAll(centre, component => component + (spread * (Random.NextSingle() - Random.NextSingle())));
+    private float[] Near(float[] centre, float spread) =>
+        Array.ConvertAll(centre, component => component + (spread * (Random.NextSingle() - Random.NextSingle())));
 }

@@ -53,12 +53,14 @@ public sealed class VectorSetFileFormTests
         using var set = new SampleVectorSet(new VectorSetShape(isReduced ? 3 : 5, quantization, M: 4, isReduced ? 5 : 0));
         for (var number = 0; number < 7; number++)
         {
-            set.Editor.Add(Name(number), Given([number, 1.5f, -(number * number % 5), 3 - number, 0.25f]), ef: 200, Encoding.ASCII.GetBytes(number % 2 == 1 ? $"{{\"n\":{number}}}" : ""));
+            set.Editor.Add(Name(number), Given([number, 1.5f, -(number * number % 5), 3 - number, 0.25f]), ef: 200,
+                Encoding.ASCII.GetBytes(number % 2 == 1 ? $"{{\"n\":{number}}}" : ""));
         }
 
         set.Editor.Remove("e2"u8);
 
-        Assert.True(DumpPayload.TryLoad(Convert.FromBase64String(isReduced ? Reduced : ((string[])[Floats, Bytes, Bits])[(int)quantization]), set.Database, "redis"u8));
+        Assert.True(
+            DumpPayload.TryLoad(Convert.FromBase64String(isReduced ? Reduced : ((string[])[Floats, Bytes, Bits])[(int)quantization]), set.Database, "redis"u8));
         var loaded = set.Database.Find("redis"u8);
         Assert.Equal(DataDigest.OfValue(set.Entry), DataDigest.OfValue(loaded));
         Assert.Equal(bestScore, 1.0 - (loaded.ReadVectorSet().Search(Given([1, 2, 3, 4, 5]), ef: 3).DistanceAt(0) / 2.0));

@@ -43,7 +43,8 @@ public sealed class AofCommandScannerTests
     [InlineData("*1\r\n$4\r\nPINGxx", "an argument does not end where its length says")]
     [InlineData("\0\0\0", "'*' expected, found the byte 0x00")]
     public void Invalid_framing_is_refused(string text, string expected) =>
-        Assert.Contains(expected, Assert.Throws<AofFormatException>(() => AofCommandScanner.Scan(Encoding.Latin1.GetBytes(text), out _)).Message, StringComparison.OrdinalIgnoreCase);
+        Assert.Contains(expected, Assert.Throws<AofFormatException>(() => AofCommandScanner.Scan(Encoding.Latin1.GetBytes(text), out _)).Message,
+            StringComparison.OrdinalIgnoreCase);
 
     [Fact]
     public void An_interrupted_write_is_distinguished_from_a_damaged_length()

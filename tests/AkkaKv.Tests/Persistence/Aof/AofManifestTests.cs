@@ -11,7 +11,8 @@ public sealed class AofManifestTests
     [Fact]
     public void A_manifest_of_Redis_is_read_and_written_back_as_it_was()
     {
-        const string text = "file appendonly.aof.4.base.rdb seq 4 type b\nfile appendonly.aof.3.base.rdb seq 3 type h\nfile appendonly.aof.9.incr.aof seq 9 type i\nfile appendonly.aof.10.incr.aof seq 10 type i\n";
+        const string text = "file appendonly.aof.4.base.rdb seq 4 type b\nfile appendonly.aof.3.base.rdb seq 3 type h\nfile appendonly.aof.9.incr.aof seq 9 "
+            + "type i\nfile appendonly.aof.10.incr.aof seq 10 type i\n";
         var manifest = Parse(text);
         Assert.Equal("appendonly.aof.4.base.rdb", manifest.Base!.Name);
         Assert.Equal([9, 10], manifest.Increments.Select(file => file.Sequence));

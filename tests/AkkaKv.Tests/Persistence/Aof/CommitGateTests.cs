@@ -183,7 +183,8 @@ public sealed class CommitGateTests
         return stream;
     }
 
-    private bool Holds(string client, bool isAfterWrite = true, bool isAboutData = true) => _gate.Holds(new Connection(client, _events), isAfterWrite, isAboutData);
+    private bool Holds(string client, bool isAfterWrite = true, bool isAboutData = true) =>
+        _gate.Holds(new Connection(client, _events), isAfterWrite, isAboutData);
 
     private bool HoldsForQuorum(string client, long offset)
     {

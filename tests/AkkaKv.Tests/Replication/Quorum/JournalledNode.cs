@@ -87,6 +87,7 @@ internal sealed class JournalledNode
 
         public void Error(Exception cause, string format, params object?[] arguments) => Add(LogLevel.ErrorLevel, format, arguments);
 
-        private void Add(LogLevel level, string format, object?[] arguments) => Lines.Add((level, string.Format(CultureInfo.InvariantCulture, format, arguments)));
+        private void Add(LogLevel level, string format, object?[] arguments) =>
+            Lines.Add((level, string.Format(CultureInfo.InvariantCulture, format, arguments)));
     }
 }

@@ -211,7 +211,8 @@ public sealed class MemberStateJournalTests : IDisposable
     {
         var files = Member(DurabilityLevel.Disk).AppendOnlyFile;
         Assert.DoesNotContain(Start().Load(files with { Age = TimeSpan.FromMinutes(1) }).Log, line => line.Level == LogLevel.WarningLevel);
-        Assert.Contains(Start().Load(files with { Age = TimeSpan.FromHours(3) }).Log, line => line.Text.Contains($"delete {FilePath}", StringComparison.Ordinal));
+        Assert.Contains(
+            Start().Load(files with { Age = TimeSpan.FromHours(3) }).Log, line => line.Text.Contains($"delete {FilePath}", StringComparison.Ordinal));
     }
 
     [Theory]

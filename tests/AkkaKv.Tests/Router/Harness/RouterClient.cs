@@ -16,7 +16,8 @@ internal sealed class RouterClient(RouterWorld world, FakeSocket socket)
     /// <summary>Sends a pipeline, and lets router and masters work until they rest.</summary>
     public void Send(string pipeline)
     {
-        socket.Write(Encoding.Latin1.GetBytes(string.Concat(pipeline.Split('|').Select(request => SendsArrays ? AsArray(request.Split(' ')) : $"{request}\r\n"))));
+        socket.Write(
+            Encoding.Latin1.GetBytes(string.Concat(pipeline.Split('|').Select(request => SendsArrays ? AsArray(request.Split(' ')) : $"{request}\r\n"))));
         world.Settle();
     }
 

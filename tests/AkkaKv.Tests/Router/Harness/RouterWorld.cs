@@ -7,7 +7,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Tests.Router.Harness;
 
 /// <summary>
-/// One <see cref="RouterLoop"/> with its masters and clients, on the test's thread and clock. Of three shards, the first has the keys hello, bar and b, the second c, and the third foo and a.
+/// One <see cref="RouterLoop"/> with its masters and clients, on the test's thread and clock. Of three shards, the first has the keys hello, bar and b, the
+/// second c, and the third foo and a.
 /// </summary>
 internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
 {

@@ -48,7 +48,8 @@ public sealed class AggregateMergeTests : IDisposable
 
         IEnumerable<string> expected = documents.Where(document => document.A != 3).OrderBy(document => document.A)
             .GroupBy(document => document.T, document => document.A).OrderBy(group => group.Key, StringComparer.Ordinal).Select(group =>
-                $"t={group.Key} n={group.Count()} sum={group.Sum()} median={group.ElementAt((group.Count() - 1) / 2)} all=[{string.Join(' ', group.Distinct())}]");
+                $"t={group.Key} n={group.Count()} sum={group.Sum()} median={group.ElementAt((group.Count() - 1) / 2)} "
+                    + $"all=[{string.Join(' ', group.Distinct())}]");
 
         Assert.Equal("4: " + string.Join("; ", expected), AggregatedIndex.Show(_whole.Merge(Line, _shards.Select(shard => shard.PartOf(Line)))));
     }

@@ -67,7 +67,8 @@ public sealed class AggregateTests : IDisposable
     [InlineData("FIRST_VALUE 3 @price BY @left", "8")]
     [InlineData("FIRST_VALUE 4 @price BY @left DESC", "1.5")]
     [InlineData("RANDOM_SAMPLE 2 @price 0", "[]")]
-    public void A_reducer_gives_its_result(string reducer, string expected) => Assert.Equal($"1: r={expected}", _shop.Ask($"* GROUPBY 0 REDUCE {reducer} AS r"));
+    public void A_reducer_gives_its_result(string reducer, string expected) =>
+        Assert.Equal($"1: r={expected}", _shop.Ask($"* GROUPBY 0 REDUCE {reducer} AS r"));
 
     [Fact]
     public void A_sample_has_values_of_different_rows()

@@ -19,7 +19,8 @@ public sealed class DefinitionStreamTests : IDisposable
     public void The_stream_of_Redis_8_defines_indexes_and_aliases()
     {
         Follow(
-            "_FT._CREATEIFNX a SCHEMA f TAG", "_FT._CREATEIFNX b SCHEMA f TAG", "_FT._CREATEIFNX c SCHEMA f TAG", "_FT._ALTERIFNX a SCHEMA ADD n NUMERIC", "_FT._ALIASADDIFNX x b",
+            "_FT._CREATEIFNX a SCHEMA f TAG", "_FT._CREATEIFNX b SCHEMA f TAG", "_FT._CREATEIFNX c SCHEMA f TAG", "_FT._ALTERIFNX a SCHEMA ADD n NUMERIC",
+            "_FT._ALIASADDIFNX x b",
             "_FT.ALIASUPDATE x a", "_FT._ALIASADDIFNX y a", "_FT._ALIASDELIFX y", "_FT._DROPINDEXIFX b _FORCEKEEPDOCS", "FT._DROPIFX c _FORCEKEEPDOCS");
 
         Assert.Equal(Describe(Make("FT.CREATE a SCHEMA f TAG n NUMERIC", "FT.ALIASADD x a")), Describe(Of(_node)));
@@ -31,7 +32,8 @@ public sealed class DefinitionStreamTests : IDisposable
     public void An_unsupported_definition_is_logged_by_name_and_the_rest_of_its_transaction_is_executed()
     {
         TestClient master = Follow(
-            "MULTI", "SET before 1", "_FT._CREATEIFNX shapes SCHEMA area GEOSHAPE", "_FT.SYNUPDATE words 1 car auto", "FT.SUGADD hints a 1", "FT.SUGADD hints b 1", "SET after 1", "EXEC");
+            "MULTI", "SET before 1", "_FT._CREATEIFNX shapes SCHEMA area GEOSHAPE", "_FT.SYNUPDATE words 1 car auto", "FT.SUGADD hints a 1",
+            "FT.SUGADD hints b 1", "SET after 1", "EXEC");
 
         Assert.Equal(2, _node.Store[0].Count);
         Assert.Equal(0, master.Session.Reply.ErrorCount);
@@ -76,7 +78,8 @@ public sealed class DefinitionStreamTests : IDisposable
         {
             var (one, other) = (random.Next(6), random.Next(6));
             string[] lines =
-                [$"FT.CREATE {one} PREFIX 1 p SCHEMA f{other % 2} TAG", $"FT.ALTER {one} SCHEMA ADD f{other} NUMERIC", $"FT.DROPINDEX {one}", $"FT.ALIASUPDATE {one} {other}", $"FT.ALIASDEL {one}"];
+                [$"FT.CREATE {one} PREFIX 1 p SCHEMA f{other % 2} TAG", $"FT.ALTER {one} SCHEMA ADD f{other} NUMERIC", $"FT.DROPINDEX {one}",
+                    $"FT.ALIASUPDATE {one} {other}", $"FT.ALIASDEL {one}"];
             return lines[random.Next(lines.Length)];
         }
     }
@@ -124,7 +127,8 @@ public sealed class DefinitionStreamTests : IDisposable
     [InlineData("b", "[own]", "[own]")]
     public void The_target_of_a_move_takes_the_definitions_of_the_source_only_while_it_has_no_slots(string shard, string atStart, string atEnd)
     {
-        SlotMap map = SlotMap.Even(["a", "b", "idle"]).With([new SlotRange(10_000, KeySlot.Count - 1)], "b").Begin(new SlotMove("m1", "a", shard, [new SlotRange(0, 9)]))!;
+        SlotMap map = SlotMap.Even(["a", "b", "idle"]).With([new SlotRange(10_000, KeySlot.Count - 1)], "b")
+            .Begin(new SlotMove("m1", "a", shard, [new SlotRange(0, 9)]))!;
         _node.Line("FT.CREATE own SCHEMA f TAG");
         _node.Engine.Cluster = new ClusterState(shard, new ShardNode("10.0.0.1", 7001));
         _node.Engine.Slots.Learn(ClusterView.Unknown.With(map), 0, _node.NowMs);
@@ -146,7 +150,8 @@ public sealed class DefinitionStreamTests : IDisposable
 
     private static string Describe(IndexSet set) => Encoding.Latin1.GetString(set.ToCommand(keepsOthers: false).View[1]);
 
-    private static string Restore(TestClient client, IndexSet set, bool keepsOthers = false) => client.Ask("FT._RESTORE", Describe(set), keepsOthers ? "REPLACE" : "FLUSH");
+    private static string Restore(TestClient client, IndexSet set, bool keepsOthers = false) =>
+        client.Ask("FT._RESTORE", Describe(set), keepsOthers ? "REPLACE" : "FLUSH");
 
     private TestClient Follow(params string[] lines)
     {

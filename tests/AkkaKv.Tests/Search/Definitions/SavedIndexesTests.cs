@@ -42,7 +42,8 @@ public sealed class SavedIndexesTests : IDisposable
             Assert.Equal(
                 [
                     "FT.CREATE shop ON JSON PREFIX 2 a: b: FILTER @kind!='x' SCORE_FIELD $.rank SCORE 0.5 NOFREQS STOPWORDS 2 foo bar SCHEMA "
-                    + "$.title AS title TEXT WEIGHT 2.5 NOSTEM WITHSUFFIXTRIE INDEXEMPTY INDEXMISSING SORTABLE $.tags[*] AS tags TAG CASESENSITIVE SORTABLE UNF "
+                    + "$.title AS title TEXT WEIGHT 2.5 NOSTEM WITHSUFFIXTRIE INDEXEMPTY INDEXMISSING SORTABLE $.tags[*] AS tags TAG CASESENSITIVE "
+                    + "SORTABLE UNF "
                     + "$.kind AS kind TAG SEPARATOR ; $.place AS place GEO NOINDEX",
                     "FT.ALIASADD current shop",
                     "FT.ALIASADD store shop",
@@ -56,12 +57,16 @@ public sealed class SavedIndexesTests : IDisposable
 
     [Theory]
     [InlineData(19, new object[] { 0, 0, 3, 2, 1024, 1024 }, "FLAT 6 TYPE FLOAT32 DIM 3 DISTANCE_METRIC COSINE")]
-    [InlineData(21, new object[] { 24, 1, 1, 3, 0, 0, 1024, 8, 100, 20 }, "HNSW 12 TYPE FLOAT64 DIM 3 DISTANCE_METRIC L2 M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20")]
+    [InlineData(
+        21, new object[] { 24, 1, 1, 3, 0, 0, 1024, 8, 100, 20 }, "HNSW 12 TYPE FLOAT64 DIM 3 DISTANCE_METRIC L2 M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20")]
     [InlineData(24, new object[] { 12, 0, 0, 3, 1, 0, 1024, 1024 }, "FLAT 6 TYPE FLOAT32 DIM 3 DISTANCE_METRIC IP")]
-    [InlineData(24, new object[] { 6, 2, 1, 0, 3, 3, 2, 0, 1024, 8, 100, 20 }, "HNSW 12 TYPE FLOAT16 DIM 3 DISTANCE_METRIC COSINE M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20")]
+    [InlineData(24, new object[] { 6, 2, 1, 0, 3, 3, 2, 0, 1024, 8, 100, 20 },
+        "HNSW 12 TYPE FLOAT16 DIM 3 DISTANCE_METRIC COSINE M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20")]
     [InlineData(25, new object[] { 12, 0, 0, 3, 1, 0 }, "FLAT 6 TYPE FLOAT32 DIM 3 DISTANCE_METRIC IP")]
-    [InlineData(25, new object[] { 12, 2, 1, 0, 0, 3, 0, 0, 8, 100, 20, 0.5 }, "HNSW 14 TYPE FLOAT32 DIM 3 DISTANCE_METRIC L2 M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20 EPSILON 0.5")]
-    [InlineData(27, new object[] { 12, 2, 1, 0, 0, 3, 0, 0, 8, 100, 20, 0.0, 1 }, "HNSW 12 TYPE FLOAT32 DIM 3 DISTANCE_METRIC L2 M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20")]
+    [InlineData(25, new object[] { 12, 2, 1, 0, 0, 3, 0, 0, 8, 100, 20, 0.5 },
+        "HNSW 14 TYPE FLOAT32 DIM 3 DISTANCE_METRIC L2 M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20 EPSILON 0.5")]
+    [InlineData(27, new object[] { 12, 2, 1, 0, 0, 3, 0, 0, 8, 100, 20, 0.0, 1 },
+        "HNSW 12 TYPE FLOAT32 DIM 3 DISTANCE_METRIC L2 M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20")]
     public void A_vector_field_is_read_in_each_encoding(int version, object[] saved, string expected)
     {
         var indexes = Load(File(SavedAs(version, Plain("i", version, Field("v", 16, 0, saved), Price))));
@@ -151,17 +156,20 @@ public sealed class SavedIndexesTests : IDisposable
         }
 
         string? Convert(bool dropsIndexes) =>
-            new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, 1) { DropsIndexes = dropsIndexes }.Convert(source, target, Dialect.Redis88WithModules, null);
+            new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, 1) { DropsIndexes = dropsIndexes }.Convert(
+                source, target, Dialect.Redis88WithModules, null);
     }
 
-    private static string[] Lines(IEnumerable<byte[][]> requests) => [.. requests.Select(request => string.Join(' ', request.Select(Encoding.Latin1.GetString)))];
+    private static string[] Lines(IEnumerable<byte[][]> requests) =>
+        [.. requests.Select(request => string.Join(' ', request.Select(Encoding.Latin1.GetString)))];
 
     private static byte[] Save(IReadOnlyList<byte[][]> requests)
     {
         using var store = new Store(1, hashSeed: 1);
         using var snapshot = store.TryBeginSnapshot()!;
         var output = new ArrayBufferWriter<byte>();
-        Assert.True(new StoreDump(snapshot, output, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null) { IndexDefinitions = requests }).Continue(int.MaxValue));
+        Assert.True(
+            new StoreDump(snapshot, output, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null) { IndexDefinitions = requests }).Continue(int.MaxValue));
         return output.WrittenSpan.ToArray();
     }
 

@@ -122,7 +122,8 @@ public sealed class IndexMemoryTests
 
         for (int number = 0; number < Count; number++)
         {
-            store.WriteHash($"k{number}", "t", $"common {string.Join(' ', Enumerable.Range(0, number % 7).Select(word => $"w{number}x{word}"))}", "n", $"{number}");
+            store.WriteHash(
+                $"k{number}", "t", $"common {string.Join(' ', Enumerable.Range(0, number % 7).Select(word => $"w{number}x{word}"))}", "n", $"{number}");
         }
 
         // The heap gets its free pages back one at a time, so that all kinds of blocks are refused.

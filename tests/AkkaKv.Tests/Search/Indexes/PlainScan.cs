@@ -81,7 +81,8 @@ internal sealed class PlainScan(IndexDefinition definition)
                 foreach (byte[] word in ((string)value).Split(' ').Where(word => word != "the").Select(Bytes))
                 {
                     position++;
-                    bool hasStem = sought.Stem is { } stem && !field.NoStem && (stem.SequenceEqual(word) || (word.Length >= 4 && stem.SequenceEqual(StemOf(word))));
+                    bool hasStem = sought.Stem is { } stem && !field.NoStem
+                        && (stem.SequenceEqual(word) || (word.Length >= 4 && stem.SequenceEqual(StemOf(word))));
                     if (isSearched && (hasStem || TermMatcher.Matches(sought.Pattern, word)))
                     {
                         positions.Add(position);

@@ -47,7 +47,8 @@ public sealed class DefinitionTests
     [InlineData("SCHEMA f TAG SEPARATOR ab", "Tag separator must be a single character. Got `ab`")]
     [InlineData("SCHEMA f TEXT WEIGHT x", "Bad arguments for weight: Could not convert argument to expected type")]
     [InlineData("ON JSON SCHEMA $.a[ AS f TAG", "Invalid JSONPath '$.a[' in attribute 'f' in index 'idx'")]
-    [InlineData("SCHEMA v VECTOR FLAT 4 TYPE FLOAT32 DIM 3", "Missing mandatory parameter: cannot create FLAT index without specifying DISTANCE_METRIC argument")]
+    [InlineData(
+        "SCHEMA v VECTOR FLAT 4 TYPE FLOAT32 DIM 3", "Missing mandatory parameter: cannot create FLAT index without specifying DISTANCE_METRIC argument")]
     [InlineData($"SCHEMA v VECTOR FLAT 8 {Vector}", "Expected 8 parameters but got 6")]
     [InlineData($"SCHEMA v VECTOR FLAT 8 {Vector} M 4", "Bad arguments for algorithm FLAT: M")]
     [InlineData("SCHEMA v VECTOR FLAT 2 DIM 32769", "Bad arguments for vector similarity FLAT index `DIM`: Value is outside acceptable bounds (at most 32768)")]

@@ -10,7 +10,8 @@ public sealed class QueryPropertyTests
 {
     // A set of the 64 documents that have each possible choice of six terms.
     private static readonly ulong[] DocumentsWith =
-        [.. Enumerable.Range(0, 6).Select(term => Enumerable.Range(0, 64).Aggregate(0UL, (set, document) => set | ((ulong)((document >> term) & 1) << document)))];
+        [.. Enumerable.Range(0, 6)
+            .Select(term => Enumerable.Range(0, 64).Aggregate(0UL, (set, document) => set | ((ulong)((document >> term) & 1) << document)))];
 
     [Theory]
     [InlineData(1)]

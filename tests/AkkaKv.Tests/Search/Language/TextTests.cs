@@ -42,7 +42,8 @@ public sealed class TextTests
     public void A_value_is_split_into_tags(string schema, string value, string expected)
     {
         List<string> tags = [];
-        foreach (ReadOnlySpan<byte> tag in new TagSplitter(Encoding.UTF8.GetBytes(value), (TagField)Requests.Define(schema).Fields[0], new byte[TagSplitter.TagLengthMax]))
+        foreach (ReadOnlySpan<byte> tag in new TagSplitter(
+            Encoding.UTF8.GetBytes(value), (TagField)Requests.Define(schema).Fields[0], new byte[TagSplitter.TagLengthMax]))
         {
             tags.Add(Encoding.UTF8.GetString(tag));
         }

@@ -87,7 +87,8 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
     private static string Shares(string name, List<Outcome> outcomes)
     {
         (int all, int matches, int exact) = (outcomes.Count, outcomes.Count(outcome => outcome.Difference is null), outcomes.Count(outcome => outcome.IsExact));
-        return string.Create(CultureInfo.InvariantCulture, $"{name}: {matches} of {all} match ({(double)matches / all:P2}), {exact} exactly ({(double)exact / all:P2})");
+        return string.Create(
+            CultureInfo.InvariantCulture, $"{name}: {matches} of {all} match ({(double)matches / all:P2}), {exact} exactly ({(double)exact / all:P2})");
     }
 
     private sealed record Outcome(string Data, string[] Command, RecordedReply Expected, RecordedReply Actual, string? Difference)

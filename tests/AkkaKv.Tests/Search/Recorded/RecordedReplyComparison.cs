@@ -62,7 +62,9 @@ internal static class RecordedReplyComparison
             int partner = unpaired.FindIndex(row.Matches);
             if (partner < 0)
             {
-                return !isSearch ? "a row differs" : unpaired.Exists(other => other.Head == row.Head) ? "the fields of a row differ" : "a key or sort key differs";
+                return !isSearch ? "a row differs" : unpaired.Exists(other => other.Head == row.Head)
+                    ? "the fields of a row differ"
+                    : "a key or sort key differs";
             }
 
             unpaired.RemoveAt(partner);
@@ -88,7 +90,8 @@ internal static class RecordedReplyComparison
 
         return Is(command[0], "FT.SEARCH")
             ? [command[at + 1]]
-            : [.. command.Skip(at + 2).Take(int.Parse(command[at + 1], CultureInfo.InvariantCulture)).Where(name => name.StartsWith('@')).Select(name => name[1..])];
+            : [.. command.Skip(at + 2).Take(int.Parse(command[at + 1], CultureInfo.InvariantCulture)).Where(name => name.StartsWith('@'))
+                .Select(name => name[1..])];
     }
 
     private static List<Row> RowsOf(string[] command, RecordedReply reply)
@@ -113,7 +116,8 @@ internal static class RecordedReplyComparison
 
         bool isDistance = name.Text.StartsWith("__", StringComparison.Ordinal) && name.Text.EndsWith("_score", StringComparison.Ordinal);
         return value.Text == other.Text
-            || (isDistance && double.TryParse(value.Text, CultureInfo.InvariantCulture, out double a) && double.TryParse(other.Text, CultureInfo.InvariantCulture, out double b)
+            || (isDistance && double.TryParse(value.Text, CultureInfo.InvariantCulture, out double a)
+                && double.TryParse(other.Text, CultureInfo.InvariantCulture, out double b)
                 && Math.Abs(a - b) <= DistanceTolerance * Math.Max(1, Math.Abs(a)));
     }
 

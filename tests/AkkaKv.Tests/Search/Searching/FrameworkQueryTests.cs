@@ -25,7 +25,8 @@ public sealed class FrameworkQueryTests : IDisposable
 
         Assert.Equal(
             "[3, checkpoint:3, [checkpoint_id, 1f0-3, thread_id, t-1, $.checkpoint, {v:3}]]",
-            Ask(@"FT.SEARCH checkpoints (@thread_id:{t\-1}~@checkpoint_ns:{__empty__}) RETURN 3 thread_id checkpoint_id $.checkpoint SORTBY checkpoint_id DESC DIALECT 2 LIMIT 0 1"));
+            Ask(@"FT.SEARCH checkpoints (@thread_id:{t\-1}~@checkpoint_ns:{__empty__}) RETURN 3 thread_id checkpoint_id $.checkpoint "
+                + "SORTBY checkpoint_id DESC DIALECT 2 LIMIT 0 1"));
         Assert.Equal(
             "[2, checkpoint:1, [step, 1], checkpoint:2, [step, 2]]",
             Ask(@"FT.SEARCH checkpoints (@thread_id:{t\-1}~@step:[-inf~(3]) RETURN 1 step DIALECT 2 LIMIT 0 10000"));
@@ -34,7 +35,8 @@ public sealed class FrameworkQueryTests : IDisposable
     [Fact]
     public void LangGraph_searches_its_store_by_namespace_and_by_vector()
     {
-        Run($"FT.CREATE store ON JSON PREFIX 1 store: SCORE 1.0 SCHEMA $.prefix AS prefix TEXT WEIGHT 1 $.key AS key TAG SEPARATOR , $.embedding AS embedding VECTOR FLAT {Cosine}");
+        Run($"FT.CREATE store ON JSON PREFIX 1 store: SCORE 1.0 SCHEMA $.prefix AS prefix TEXT WEIGHT 1 $.key AS key TAG SEPARATOR , "
+            + $"$.embedding AS embedding VECTOR FLAT {Cosine}");
         Run("""JSON.SET store:1 $ {"prefix":"users.ann","key":"a","embedding":[0,1]}""");
         Run("""JSON.SET store:2 $ {"prefix":"users.bob","key":"b","embedding":[1,0]}""");
         Run("""JSON.SET store:3 $ {"prefix":"teams\\.red","key":"c","embedding":[1,0]}""");
@@ -43,7 +45,8 @@ public sealed class FrameworkQueryTests : IDisposable
         Assert.Equal("[1, store:2]", Ask("FT.SEARCH store (@prefix:(\"users~bob\")~@key:{a|b}) NOCONTENT DIALECT 2"));
         Assert.Equal(
             "[2, store:2, [vector_distance, 0, key, b], store:1, [vector_distance, 1, key, a]]",
-            Ask("FT.SEARCH store @prefix:user*=>[KNN~5~@embedding~$vector~AS~vector_distance] RETURN 2 key vector_distance SORTBY vector_distance ASC DIALECT 2 LIMIT 0 5 PARAMS 2 vector BLOB"));
+            Ask("FT.SEARCH store @prefix:user*=>[KNN~5~@embedding~$vector~AS~vector_distance] RETURN 2 key vector_distance SORTBY vector_distance ASC DIALECT "
+                + "2 LIMIT 0 5 PARAMS 2 vector BLOB"));
     }
 
     [Fact]
@@ -53,11 +56,13 @@ public sealed class FrameworkQueryTests : IDisposable
 
         Assert.Equal(
             "[1, cache:1, [vector_distance, 0, response, Paris, inserted_at, 1727220545.76]]",
-            Ask("FT.SEARCH cache @prompt_vector:[VECTOR_RANGE~$distance_threshold~$vector]=>{$YIELD_DISTANCE_AS:~vector_distance} RETURN 3 response inserted_at vector_distance "
+            Ask("FT.SEARCH cache @prompt_vector:[VECTOR_RANGE~$distance_threshold~$vector]=>{$YIELD_DISTANCE_AS:~vector_distance} RETURN 3 response "
+                + "inserted_at vector_distance "
                 + "SORTBY vector_distance ASC DIALECT 2 LIMIT 0 1 PARAMS 4 vector BLOB distance_threshold 0.1"));
         Assert.Equal(
             "[1, cache:2, [vector_distance, 1]]",
-            Ask("FT.SEARCH cache (-@user:{ann})=>[KNN~1~@prompt_vector~$vector~AS~vector_distance] RETURN 1 vector_distance SORTBY vector_distance ASC DIALECT 2 LIMIT 0 1 PARAMS 2 vector BLOB"));
+            Ask("FT.SEARCH cache (-@user:{ann})=>[KNN~1~@prompt_vector~$vector~AS~vector_distance] RETURN 1 vector_distance SORTBY vector_distance ASC DIALECT "
+                + "2 LIMIT 0 1 PARAMS 2 vector BLOB"));
         Assert.Equal("[2]", Ask("FT.SEARCH cache * NOCONTENT DIALECT 2 LIMIT 0 0"));
     }
 
@@ -91,7 +96,8 @@ public sealed class FrameworkQueryTests : IDisposable
     [Fact]
     public void Spring_AI_searches_documents_by_metadata_and_by_radius()
     {
-        Run($"FT.CREATE spring ON JSON PREFIX 1 embedding: SCHEMA $.content AS content TEXT WEIGHT 1.0 $.embedding AS embedding VECTOR HNSW {Cosine} $.country AS country TAG $.year AS year NUMERIC");
+        Run($"FT.CREATE spring ON JSON PREFIX 1 embedding: SCHEMA $.content AS content TEXT WEIGHT 1.0 $.embedding AS embedding VECTOR HNSW {Cosine} $.country "
+            + $"AS country TAG $.year AS year NUMERIC");
         Run("""JSON.SET embedding:1 $ {"content":"one","embedding":[0,2],"country":"NL","year":2020}""");
         Run("""JSON.SET embedding:2 $ {"content":"two","embedding":[2,0],"country":"BG","year":2023}""");
 
@@ -101,7 +107,8 @@ public sealed class FrameworkQueryTests : IDisposable
                 + "RETURN 4 content embedding year vector_score PARAMS 2 BLOB BLOB DIALECT 2"));
         Assert.Equal(
             "[1, embedding:2, [vector_score, 0]]",
-            Ask("FT.SEARCH spring @embedding:[VECTOR_RANGE~$radius~$BLOB]=>{$YIELD_DISTANCE_AS:~vector_score} RETURN 1 vector_score PARAMS 4 radius 0.5 BLOB BLOB DIALECT 2"));
+            Ask("FT.SEARCH spring @embedding:[VECTOR_RANGE~$radius~$BLOB]=>{$YIELD_DISTANCE_AS:~vector_score} RETURN 1 vector_score PARAMS 4 radius 0.5 BLOB "
+                + "BLOB DIALECT 2"));
     }
 
     [Fact]
@@ -121,7 +128,8 @@ public sealed class FrameworkQueryTests : IDisposable
     [Fact]
     public void Redis_OM_searches_by_location_and_for_missing_and_empty_values()
     {
-        Run("FT.CREATE person-idx ON Json PREFIX 1 Person: SCHEMA $.Name AS Name TAG SEPARATOR | INDEXEMPTY INDEXMISSING $.Age AS Age NUMERIC SORTABLE $.Home AS Home GEO");
+        Run("FT.CREATE person-idx ON Json PREFIX 1 Person: SCHEMA $.Name AS Name TAG SEPARATOR | INDEXEMPTY INDEXMISSING $.Age AS Age NUMERIC SORTABLE $.Home "
+            + "AS Home GEO");
         Run("""JSON.SET Person:1 . {"Name":"Ann","Age":30,"Home":"13.4,52.5"}""");
         Run("""JSON.SET Person:2 . {"Name":"","Age":40,"Home":"2.35,48.85"}""");
         Run("""JSON.SET Person:3 . {"Age":50}""");
@@ -134,7 +142,8 @@ public sealed class FrameworkQueryTests : IDisposable
 
     private void FillCache()
     {
-        Run($"FT.CREATE cache ON HASH PREFIX 1 cache SCORE 1.0 SCHEMA prompt TEXT WEIGHT 1 response TEXT WEIGHT 1 inserted_at NUMERIC user TAG SEPARATOR , prompt_vector VECTOR FLAT {Cosine}");
+        Run($"FT.CREATE cache ON HASH PREFIX 1 cache SCORE 1.0 SCHEMA prompt TEXT WEIGHT 1 response TEXT WEIGHT 1 inserted_at NUMERIC user TAG SEPARATOR , "
+            + $"prompt_vector VECTOR FLAT {Cosine}");
         Run("HSET cache:1 prompt the~capital~of~France response Paris inserted_at 1727220545.756 user ann prompt_vector BLOB");
         Run($"HSET cache:2 prompt the~capital~of~Italy response Rome user bob prompt_vector {Vector(0, 1)}");
     }

@@ -60,7 +60,8 @@ public sealed class SearchCommandTests : IDisposable
         Ask("HELLO 3");
 
         Assert.Equal(
-            "{attributes, [], format, STRING, results, [{id, h:2, score, (double) 1, sortkey, #9, extra_attributes, {tag, C}, values, []}], total_results, 3, warning, []}",
+            "{attributes, [], format, STRING, results, [{id, h:2, score, (double) 1, sortkey, #9, extra_attributes, {tag, C}, values, []}], total_results, 3, "
+                + "warning, []}",
             Ask("FT.SEARCH h * SORTBY price WITHSCORES SCORER DOCSCORE WITHSORTKEYS RETURN 1 tag LIMIT 0 1"));
         Assert.Equal("{attributes, [], format, STRING, results, [{id, h:3, values, []}], total_results, 1, warning, []}", Ask("FT.SEARCH h cat NOCONTENT"));
     }
@@ -125,7 +126,8 @@ public sealed class SearchCommandTests : IDisposable
     [InlineData("FORMAT EXPAND", "FORMAT EXPAND is not supported")]
     [InlineData("highlight", "HIGHLIGHT is not supported")]
     [InlineData("WITHPAYLOADS", "WITHPAYLOADS is not supported")]
-    public void A_wrong_option_or_one_that_is_not_served_is_named(string options, string error) => Assert.Equal("(error) " + error, Ask("FT.SEARCH h * " + options));
+    public void A_wrong_option_or_one_that_is_not_served_is_named(string options, string error) =>
+        Assert.Equal("(error) " + error, Ask("FT.SEARCH h * " + options));
 
     /// <summary>The reply without quotes and without the marks of integers.</summary>
     private string Ask(string line) => _node.Ask(Split(line)).Replace("\"", "").Replace("(integer) ", "");

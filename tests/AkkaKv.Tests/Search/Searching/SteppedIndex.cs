@@ -10,7 +10,9 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Search.Searching;
 
-/// <summary>An index beside a node's own, whose queries the test runs step by step. Blanks separate arguments, and a tilde stands for a blank inside one.</summary>
+/// <summary>
+/// An index beside a node's own, whose queries the test runs step by step. Blanks separate arguments, and a tilde stands for a blank inside one.
+/// </summary>
 internal sealed class SteppedIndex : IDisposable
 {
     private readonly TestNode _node = new();

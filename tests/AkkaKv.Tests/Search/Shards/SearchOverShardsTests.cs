@@ -17,7 +17,8 @@ public sealed class SearchOverShardsTests : ShardedSearchTest
         ["FT.SEARCH", "idx", "-@tag:{red}=>[KNN 6 @v $q AS d]", "PARAMS", "2", "q", "\0\0\u0010B", "SORTBY", "d", "RETURN", "1", "d", "DIALECT", "2"],
         ["FT.SEARCH", "idx", "(unclosed"],
         ["FT.SEARCH", "other", "*"],
-        ["FT.AGGREGATE", "idx", "*", "GROUPBY", "1", "@tag", "REDUCE", "SUM", "1", "@n", "AS", "sum", "REDUCE", "COUNT_DISTINCT", "1", "@n", "AS", "kinds", "SORTBY", "2", "@tag", "ASC"],
+        ["FT.AGGREGATE", "idx", "*", "GROUPBY", "1", "@tag", "REDUCE", "SUM", "1", "@n", "AS", "sum", "REDUCE", "COUNT_DISTINCT", "1", "@n", "AS", "kinds",
+            "SORTBY", "2", "@tag", "ASC"],
         ["FT.AGGREGATE", "idx", "green", "ADDSCORES", "LOAD", "1", "@__key", "SORTBY", "4", "@__score", "DESC", "@__key", "ASC", "MAX", "8"],
     ];
 
@@ -35,7 +36,19 @@ public sealed class SearchOverShardsTests : ShardedSearchTest
         [
             ["HELLO", protocol],
             "FT.CREATE idx SCHEMA n NUMERIC SORTABLE tag TAG SORTABLE text TEXT v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2".Split(' '),
-            .. Enumerable.Range(0, 90).Select(i => new[] { "HSET", $"doc{i}", "n", $"{random.Next(20)}", "tag", Word(), "text", $"{Word()} {Word()} {Word()}", "v", $"\0\0{(char)random.Next(99)}B" }),
+            .. Enumerable.Range(0, 90).Select(i => new[]
+            {
+                "HSET",
+                $"doc{i}",
+                "n",
+                $"{random.Next(20)}",
+                "tag",
+                Word(),
+                "text",
+                $"{Word()} {Word()} {Word()}",
+                "v",
+                $"\0\0{(char)random.Next(99)}B",
+            }),
         ];
         setup.ForEach(request => Assert.False(Call(Client, request).IsError || single.Do(request).IsError));
 

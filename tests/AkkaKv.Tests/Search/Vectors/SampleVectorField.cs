@@ -114,5 +114,6 @@ internal sealed class SampleVectorField : IDisposable
 
     public void Dispose() => Heap.Dispose();
 
-    private double[] Near(double[] centre, double spread) => Array.ConvertAll(centre, component => component + (spread * (Random.NextDouble() - Random.NextDouble())));
+    private double[] Near(double[] centre, double spread) =>
+        Array.ConvertAll(centre, component => component + (spread * (Random.NextDouble() - Random.NextDouble())));
 }

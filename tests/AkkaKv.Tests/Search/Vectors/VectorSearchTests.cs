@@ -174,7 +174,9 @@ public sealed class VectorSearchTests
 
             var isRange = round % 2 == 1;
             var radius = before[40].Distance;
-            var hits = Run(accept => isRange ? query.Within(isExact ? double.MaxValue : radius, null, null, accept) : query.Nearest(Request(15, ef: 100, isExact), null, accept), Change);
+            var hits = Run(accept => isRange
+                ? query.Within(isExact ? double.MaxValue : radius, null, null, accept)
+                : query.Nearest(Request(15, ef: 100, isExact), null, accept), Change);
             Assert.Distinct(hits.Select(hit => hit.Document));
             Assert.True(isRange || (hits.Count == 15 && hits.All(hit => hit.Distance == query.DistanceTo(hit.Document))));
             var unchanged = before.Where(hit => !changed.Contains(hit.Document) && hit.Distance <= (isRange ? radius : hits[^1].Distance)).ToList();

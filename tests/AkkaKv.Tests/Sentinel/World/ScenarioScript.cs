@@ -113,7 +113,10 @@ internal sealed class ScenarioScript
         replica.Priority = (int)Option(words, "priority", 100);
     }
 
-    /// <summary><c>sentinels COUNT quorum N master PORT [down-after MS] [parallel-syncs N] [found] [ID PORT]</c>. With <c>found</c> the voters discover each other by RESP alone. <c>ID PORT</c> declares a different master to one sentinel.</summary>
+    /// <summary>
+    /// <c>sentinels COUNT quorum N master PORT [down-after MS] [parallel-syncs N] [found] [ID PORT]</c>. With <c>found</c> the voters discover each other by
+    /// RESP alone. <c>ID PORT</c> declares a different master to one sentinel.
+    /// </summary>
     private void AddSentinels(string[] words)
     {
         var count = int.Parse(words[1]);

@@ -3,7 +3,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>Sentinels and data nodes on a virtual clock and a network with one millisecond of latency. Deterministic: the same orders give the same trace. It checks continuously that no vote is sent before it is persisted, none is given twice, and no epoch has two leaders.</summary>
+/// <summary>
+/// Sentinels and data nodes on a virtual clock and a network with one millisecond of latency. Deterministic: the same orders give the same trace. It checks
+/// continuously that no vote is sent before it is persisted, none is given twice, and no epoch has two leaders.
+/// </summary>
 internal sealed class SentinelWorld
 {
     public const long LatencyMs = 1;
@@ -105,7 +108,8 @@ internal sealed class SentinelWorld
         foreach (var sentinel in _sentinels.Values.Where(sentinel => CanTalk(sentinel.Id, instance.Port.ToString())))
         {
             sentinel.FeedAfter(LatencyMs, new NodeStatusArrived(
-                new NodeStatus(instance.Address, instance.RunId, role, master, master is not null, 0, instance.Offset, instance.Priority) { Quorum = instance.Quorum }));
+                new NodeStatus(instance.Address, instance.RunId, role, master, master is not null, 0, instance.Offset,
+                    instance.Priority) { Quorum = instance.Quorum }));
         }
     }
 

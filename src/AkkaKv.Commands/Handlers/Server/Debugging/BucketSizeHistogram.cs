@@ -30,8 +30,10 @@ internal sealed class BucketSizeHistogram
         long used = _count - _buckets.GetValueOrDefault(0);
         double average = (double)_elements / used;
         StringBuilder text = new(Head);
-        text.Append(CultureInfo.InvariantCulture, $" table size: {_count}\n number of elements: {_elements}\n different slots: {used}\n max chain length: {_buckets.Keys.Last()}\n");
-        text.Append(CultureInfo.InvariantCulture, $" avg chain length (counted): {average:0.00}\n avg chain length (computed): {average:0.00}\n Chain length distribution:\n");
+        text.Append(CultureInfo.InvariantCulture,
+            $" table size: {_count}\n number of elements: {_elements}\n different slots: {used}\n max chain length: {_buckets.Keys.Last()}\n");
+        text.Append(CultureInfo.InvariantCulture,
+            $" avg chain length (counted): {average:0.00}\n avg chain length (computed): {average:0.00}\n Chain length distribution:\n");
         foreach ((int elements, long buckets) in _buckets)
         {
             text.Append(CultureInfo.InvariantCulture, $"   {elements}: {buckets} ({100.0 * buckets / _count:0.00}%)\n");

@@ -3,7 +3,10 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 
-/// <summary>The DEBUG subcommands that server and client tests use, as in Redis 7.0.15, plus STRINGMATCH-LEN from later versions. Those that crash or corrupt the process, or query Redis's allocator or cluster bus, are omitted.</summary>
+/// <summary>
+/// The DEBUG subcommands that server and client tests use, as in Redis 7.0.15, plus STRINGMATCH-LEN from later versions. Those that crash or corrupt the
+/// process, or query Redis's allocator or cluster bus, are omitted.
+/// </summary>
 internal static class DebugCommand
 {
     private static readonly DebugSubcommand[] All =
@@ -24,16 +27,19 @@ internal static class DebugCommand
         new("POPULATE", 1, 3, DebugData.Populate, "count [prefix [size]]", "Creates that many string keys."),
         new("PROTOCOL", 1, 1, DebugProtocol.Write, DebugProtocol.Types, "Answers a reply of that type."),
         new("QUICKLIST", 1, 2, DebugValues.LogQuicklist, "key [0|1]", "Writes the nodes of a list to the server's log; with 1 their elements, too."),
-        new("QUICKLIST-PACKED-THRESHOLD", 1, 1, DebugSwitches.SetPackedThreshold, "size", "List elements of at least this size get their own plain node. 0 means 1gb."),
+        new("QUICKLIST-PACKED-THRESHOLD", 1, 1, DebugSwitches.SetPackedThreshold, "size",
+            "List elements of at least this size get their own plain node. 0 means 1gb."),
         new("RELOAD", 0, 3, DebugData.Reload, "[MERGE] [NOFLUSH] [NOSAVE]", "Saves a snapshot and loads it, replacing or merging with the data."),
         new("REPLICATE", 1, int.MaxValue, DebugSwitches.Replicate, "command [argument ...]", "Sends replicas a command that is not executed here."),
-        new("REPLYBUFFER", 2, 2, DebugSwitches.ReplyBuffer, "PEAK-RESET-TIME NEVER|RESET|milliseconds or RESIZING 0|1", "Does nothing: a connection has a buffer for replies only while there are some."),
+        new("REPLYBUFFER", 2, 2, DebugSwitches.ReplyBuffer, "PEAK-RESET-TIME NEVER|RESET|milliseconds or RESIZING 0|1",
+            "Does nothing: a connection has a buffer for replies only while there are some."),
         new("SET-ACTIVE-EXPIRE", 1, 1, DebugSwitches.SetActiveExpire, "0|1", "Switches the search for expired keys off or on."),
         new("SET-DISABLE-DENY-SCRIPTS", 1, 1, DebugSwitches.AllowDeniedInScripts, "0|1", "Lets scripts call commands that are not allowed in them."),
         new("SET-SKIP-CHECKSUM-VALIDATION", 1, 1, DebugSwitches.SkipChecksums, "0|1", "Lets RESTORE take payloads with a wrong checksum."),
         new("SLEEP", 1, 1, DebugSwitches.Sleep, "seconds", "Stops the server for that time."),
         new("STRINGMATCH-LEN", 2, 2, DebugValues.MatchLongText, "length pattern", "Matches a pattern with a text of that length."),
-        new("STRUCTSIZE", 0, 0, context => context.Reply.SimpleString(Encoding.ASCII.GetBytes($"bits:{8 * IntPtr.Size}")), "", "Says how many bits an address has."),
+        new("STRUCTSIZE", 0, 0, context => context.Reply.SimpleString(Encoding.ASCII.GetBytes($"bits:{8 * IntPtr.Size}")), "",
+            "Says how many bits an address has."),
     ];
 
     public static void Run(CommandContext context)
@@ -54,7 +60,8 @@ internal static class DebugCommand
     private static void Help(CommandContext context)
     {
         context.Reply.Array(1 + (2 * All.Length));
-        context.Reply.SimpleString(Encoding.Latin1.GetBytes($"{ErrorText.Container(context.Args)} <subcommand> [<argument> ...], where the subcommand is one of these:"));
+        context.Reply.SimpleString(
+            Encoding.Latin1.GetBytes($"{ErrorText.Container(context.Args)} <subcommand> [<argument> ...], where the subcommand is one of these:"));
         foreach (DebugSubcommand subcommand in All)
         {
             context.Reply.SimpleString(Encoding.ASCII.GetBytes($"{subcommand.Name} {subcommand.Usage}".TrimEnd()));

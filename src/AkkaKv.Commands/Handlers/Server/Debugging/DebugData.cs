@@ -11,7 +11,8 @@ namespace AkkaKv.Commands.Handlers.Server.Debugging;
 internal static class DebugData
 {
     /// <summary>DIGEST.</summary>
-    public static void Digest(CommandContext context) => context.Reply.SimpleString(Encoding.ASCII.GetBytes(DataDigest.Of(context.Store, context.Settings.RepliesAsRedis8)));
+    public static void Digest(CommandContext context) =>
+        context.Reply.SimpleString(Encoding.ASCII.GetBytes(DataDigest.Of(context.Store, context.Settings.RepliesAsRedis8)));
 
     /// <summary>DIGEST-VALUE [key ...].</summary>
     public static void DigestValues(CommandContext context)
@@ -20,7 +21,8 @@ internal static class DebugData
         context.Reply.Array(count);
         for (int i = 0; i < count; i++)
         {
-            context.Reply.SimpleString(Encoding.ASCII.GetBytes(DataDigest.OfValue(context.Database.Find(context.Args[i + 2]), context.Settings.RepliesAsRedis8)));
+            context.Reply.SimpleString(
+                Encoding.ASCII.GetBytes(DataDigest.OfValue(context.Database.Find(context.Args[i + 2]), context.Settings.RepliesAsRedis8)));
         }
     }
 

@@ -83,7 +83,8 @@ internal static class DebugTables
         {
             Database database = store[i];
             context.Reply.SimpleString(
-                Encoding.ASCII.GetBytes($"db{i}: keys:{database.Count} expires:{database.ExpiringCount} used:{database.UsedMemory} resizing:{database.IsResizing}"));
+                Encoding.ASCII.GetBytes(
+                    $"db{i}: keys:{database.Count} expires:{database.ExpiringCount} used:{database.UsedMemory} resizing:{database.IsResizing}"));
         }
     }
 

@@ -35,7 +35,8 @@ internal static class DebugValues
         long idle = AccessClock.IdleSeconds(entry.AccessClock, context.NowMs);
         string line = string.Create(
             CultureInfo.InvariantCulture,
-            $"Value at:0x0 refcount:1 encoding:{Encoding.ASCII.GetString(ObjectCommands.EncodingOf(context, entry))} serializedlength:{DumpPayload.SizeOf(entry, compress: true, context.Store.Limits)} lru:{entry.AccessClock} lru_seconds_idle:{idle}");
+            $"Value at:0x0 refcount:1 encoding:{Encoding.ASCII.GetString(ObjectCommands.EncodingOf(context, entry))} "
+                + $"serializedlength:{DumpPayload.SizeOf(entry, compress: true, context.Store.Limits)} lru:{entry.AccessClock} lru_seconds_idle:{idle}");
         if (ObjectCommands.EncodingOf(context, entry).SequenceEqual("quicklist"u8))
         {
             line += DescribeNodes(context, entry);
@@ -123,7 +124,9 @@ internal static class DebugValues
         context.Reply.Ok();
     }
 
-    /// <summary>STRINGMATCH-LEN length pattern: matches the pattern against a string of x's of that length, to test that patterns with many stars stay fast.</summary>
+    /// <summary>
+    /// STRINGMATCH-LEN length pattern: matches the pattern against a string of x's of that length, to test that patterns with many stars stay fast.
+    /// </summary>
     public static void MatchLongText(CommandContext context)
     {
         if (!context.TryReadInteger(2, out long length))
@@ -156,7 +159,8 @@ internal static class DebugValues
 
         return string.Create(
             CultureInfo.InvariantCulture,
-            $" ql_nodes:{count} ql_avg_node:{(double)list.Count / count:0.00} ql_listpack_max:{context.Store.Limits.ListMaxListpackSize} ql_compressed:0 ql_uncompressed_size:{bytes}");
+            $" ql_nodes:{count} ql_avg_node:{(double)list.Count / count:0.00} ql_listpack_max:{context.Store.Limits.ListMaxListpackSize} ql_compressed:0 "
+                + $"ql_uncompressed_size:{bytes}");
     }
 
     private static long SizeOf(in QuicklistNodes nodes) => nodes.IsPlain ? nodes.Element.Length : nodes.Entries.Length + EncodedListpackOverhead;

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
-/// <summary>Finds values in an element's attributes, which may be any bytes because they are not validated when set. As in Redis, parsing stops at the wanted field, and earlier fields are parsed only enough to skip them. A position of -1 means that the text is malformed.</summary>
+/// <summary>
+/// Finds values in an element's attributes, which may be any bytes because they are not validated when set. As in Redis, parsing stops at the wanted field, and
+/// earlier fields are parsed only enough to skip them. A position of -1 means that the text is malformed.
+/// </summary>
 internal static class AttributeReader
 {
     private static readonly SearchValues<byte> NumberBytes = SearchValues.Create("0123456789+-.eE"u8);
@@ -26,7 +29,10 @@ internal static class AttributeReader
         return -1;
     }
 
-    /// <summary>Reads the value at a position and returns its end. Filters have no objects, so it is -1 for one, and for an array that holds one. Strings keep their escapes.</summary>
+    /// <summary>
+    /// Reads the value at a position and returns its end. Filters have no objects, so it is -1 for one, and for an array that holds one. Strings keep their
+    /// escapes.
+    /// </summary>
     public static int Read(ReadOnlySpan<byte> json, int at, out FilterValue value)
     {
         if (!Is(json, at, '['))
@@ -56,7 +62,8 @@ internal static class AttributeReader
         return at;
     }
 
-    public static int After(ReadOnlySpan<byte> text, int at, SearchValues<byte> bytes) => text[at..].IndexOfAnyExcept(bytes) is >= 0 and var length ? at + length : text.Length;
+    public static int After(ReadOnlySpan<byte> text, int at, SearchValues<byte> bytes) =>
+        text[at..].IndexOfAnyExcept(bytes) is >= 0 and var length ? at + length : text.Length;
 
     /// <summary>The position after the quote that closes the one at <paramref name="at"/>.</summary>
     public static int EndOfString(ReadOnlySpan<byte> text, int at)
@@ -76,7 +83,10 @@ internal static class AttributeReader
         return -1;
     }
 
-    /// <summary>Unescapes a string and returns its new length. As in Redis, only <c>\n</c>, <c>\r</c> and <c>\t</c> are special; any other escape stands for the character after the backslash.</summary>
+    /// <summary>
+    /// Unescapes a string and returns its new length. As in Redis, only <c>\n</c>, <c>\r</c> and <c>\t</c> are special; any other escape stands for the
+    /// character after the backslash.
+    /// </summary>
     public static int Unescape(ReadOnlySpan<byte> text, Span<byte> room)
     {
         int length = 0;

@@ -33,7 +33,9 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     /// <summary>Begins a search in a set of the given size, with a budget of at most <paramref name="stepsMax"/> steps.</summary>
     public void Begin(long elements, long stepsMax = long.MaxValue) => _stepsLeft = Math.Min(StepsBase + (elements * StepsPerElement), stepsMax);
 
-    /// <summary>Whether the attributes match the filter. They never do if a field that the filter uses is missing or an object, even after an <c>or</c>.</summary>
+    /// <summary>
+    /// Whether the attributes match the filter. They never do if a field that the filter uses is missing or an object, even after an <c>or</c>.
+    /// </summary>
     public bool Accepts(ReadOnlySpan<byte> attributes)
     {
         if (!TrySpend(program.Steps.Length * (1L + (attributes.Length / BytesPerStep / BytesPerStep))) || !TryReadFields(attributes))
@@ -137,7 +139,9 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
             return TextOf(left, json).SequenceEqual(TextOf(right, json));
         }
 
-        return left.Kind == FilterValueKind.Null || right.Kind == FilterValueKind.Null ? left.Kind == right.Kind : NumberOf(left, json) == NumberOf(right, json);
+        return left.Kind == FilterValueKind.Null || right.Kind == FilterValueKind.Null
+            ? left.Kind == right.Kind
+            : NumberOf(left, json) == NumberOf(right, json);
     }
 
     /// <summary>Whether a value is an item of a list, or a substring of a string.</summary>

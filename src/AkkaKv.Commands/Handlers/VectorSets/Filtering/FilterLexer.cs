@@ -20,7 +20,8 @@ internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items
         ([.. "null"u8], FilterSymbol.Literal), ([.. "("u8], FilterSymbol.Open), ([.. ")"u8], FilterSymbol.Close),
         ([.. "or"u8], FilterSymbol.Or), ([.. "||"u8], FilterSymbol.Or), ([.. "and"u8], FilterSymbol.And), ([.. "&&"u8], FilterSymbol.And),
         ([.. "=="u8], FilterSymbol.Equal), ([.. "!="u8], FilterSymbol.NotEqual), ([.. "not"u8], FilterSymbol.Not), ([.. "!"u8], FilterSymbol.Not),
-        ([.. "<="u8], FilterSymbol.LessOrEqual), ([.. "<"u8], FilterSymbol.Less), ([.. ">="u8], FilterSymbol.GreaterOrEqual), ([.. ">"u8], FilterSymbol.Greater),
+        ([.. "<="u8], FilterSymbol.LessOrEqual), ([.. "<"u8], FilterSymbol.Less), ([.. ">="u8], FilterSymbol.GreaterOrEqual),
+        ([.. ">"u8], FilterSymbol.Greater),
         ([.. "in"u8], FilterSymbol.In), ([.. "+"u8], FilterSymbol.Add), ([.. "-"u8], FilterSymbol.Subtract),
         ([.. "**"u8], FilterSymbol.Power), ([.. "*"u8], FilterSymbol.Multiply), ([.. "/"u8], FilterSymbol.Divide), ([.. "%"u8], FilterSymbol.Remainder),
     ];

@@ -60,7 +60,9 @@ internal readonly ref struct FilterOperand
     public JsonValue Container { get; }
 }
 
-/// <summary>The comparisons of filters. Numbers compare by value, strings by their bytes, containers only for equality, and values of different types not at all.</summary>
+/// <summary>
+/// The comparisons of filters. Numbers compare by value, strings by their bytes, containers only for equality, and values of different types not at all.
+/// </summary>
 internal sealed class FilterComparison(PathBudget budget)
 {
     /// <summary>This many bytes of a string or a name count as one step.</summary>
@@ -72,7 +74,9 @@ internal sealed class FilterComparison(PathBudget budget)
 
     public bool Holds(PathNodeKind comparison, in FilterOperand left, in FilterOperand right) => budget.TrySpend(1) && comparison switch
     {
-        PathNodeKind.Equal => left.Kind is JsonKind.Array or JsonKind.Object ? left.Kind == right.Kind && AreEqual(left.Container, right.Container) : Order(left, right) == 0,
+        PathNodeKind.Equal => left.Kind is JsonKind.Array or JsonKind.Object
+            ? left.Kind == right.Kind && AreEqual(left.Container, right.Container)
+            : Order(left, right) == 0,
         PathNodeKind.Less => Order(left, right) < 0,
         PathNodeKind.LessOrEqual => Order(left, right) <= 0,
         PathNodeKind.Greater => Order(left, right) > 0,
@@ -85,7 +89,8 @@ internal sealed class FilterComparison(PathBudget budget)
     {
         (JsonKind.Integer, JsonKind.Integer) or (JsonKind.Boolean, JsonKind.Boolean) => left.Integer.CompareTo(right.Integer),
         (JsonKind.Integer or JsonKind.Float, JsonKind.Integer or JsonKind.Float) => left.Float.CompareTo(right.Float),
-        (JsonKind.String, JsonKind.String) when budget.TrySpend(Math.Min(left.Text.Length, right.Text.Length) / BytesPerStep) => left.Text.SequenceCompareTo(right.Text),
+        (JsonKind.String,
+            JsonKind.String) when budget.TrySpend(Math.Min(left.Text.Length, right.Text.Length) / BytesPerStep) => left.Text.SequenceCompareTo(right.Text),
         (JsonKind.Null, JsonKind.Null) => 0,
         _ => null,
     };

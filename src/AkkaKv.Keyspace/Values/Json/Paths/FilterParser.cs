@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>Reads the condition of a filter: comparisons and tests of existence, joined by <c>&amp;&amp;</c> and the weaker <c>||</c>, and grouped by parentheses.</summary>
+/// <summary>
+/// Reads the condition of a filter: comparisons and tests of existence, joined by <c>&amp;&amp;</c> and the weaker <c>||</c>, and grouped by parentheses.
+/// </summary>
 internal static class FilterParser
 {
     private const string ExpectedTerm = "expected one of the following: '@', '$', '<number>', <string>, true, false, null";
@@ -130,6 +132,7 @@ internal static class FilterParser
         ReadOnlySpan<byte> digits = parser.Text[start..parser.Position];
         return long.TryParse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long integer)
             ? parser.Path.Add(PathNodeKind.Integer, number: integer)
-            : parser.Path.Add(PathNodeKind.Float, number: BitConverter.DoubleToInt64Bits(double.Parse(digits, NumberStyles.Float, CultureInfo.InvariantCulture)));
+            : parser.Path.Add(
+                PathNodeKind.Float, number: BitConverter.DoubleToInt64Bits(double.Parse(digits, NumberStyles.Float, CultureInfo.InvariantCulture)));
     }
 }

@@ -76,7 +76,10 @@ public sealed class JsonMatches
         return order[Math.Max(kept, 0)..];
     }
 
-    /// <summary>The outermost matches for their removal: siblings follow each other in the document's order, and their parents come in edit order. The root must not be one.</summary>
+    /// <summary>
+    /// The outermost matches for their removal: siblings follow each other in the document's order, and their parents come in edit order. The root must not be
+    /// one.
+    /// </summary>
     public ReadOnlySpan<int> OutermostByParent()
     {
         Span<int> order = OutermostInEditOrder();

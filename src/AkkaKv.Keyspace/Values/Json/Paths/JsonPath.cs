@@ -38,7 +38,10 @@ public sealed class JsonPath
 
     internal PathNode[] Nodes => _nodes;
 
-    /// <summary>Compiles <paramref name="text"/>, replacing the previous path. After a failure, <see cref="DescribeError"/> says why, and the path must not be evaluated.</summary>
+    /// <summary>
+    /// Compiles <paramref name="text"/>, replacing the previous path. After a failure, <see cref="DescribeError"/> says why, and the path must not be
+    /// evaluated.
+    /// </summary>
     public bool TryParse(ReadOnlySpan<byte> text)
     {
         IsLegacy = IsLegacyText(text);
@@ -71,7 +74,10 @@ public sealed class JsonPath
     /// <summary>Whether <paramref name="text"/> is in the legacy dialect.</summary>
     public static bool IsLegacyText(ReadOnlySpan<byte> text) => text is not ([(byte)'$'] or [(byte)'$', (byte)'.' or (byte)'[', ..]);
 
-    /// <summary>Why <paramref name="text"/> was refused, in RedisJSON's form and with one character for each byte. The position counts in the path with <c>$</c> in front.</summary>
+    /// <summary>
+    /// Why <paramref name="text"/> was refused, in RedisJSON's form and with one character for each byte. The position counts in the path with <c>$</c> in
+    /// front.
+    /// </summary>
     public string DescribeError(ReadOnlySpan<byte> text)
     {
         string path = Encoding.Latin1.GetString(PrefixOf(text)) + Encoding.Latin1.GetString(text[..Math.Min(text.Length, _errorPosition + ShownMax)]);

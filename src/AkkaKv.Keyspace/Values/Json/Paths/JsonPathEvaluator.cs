@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>Evaluates paths in documents, as RedisJSON does, within the limits of <see cref="JsonPathLimits"/>. It reuses its buffers, so each thread needs its own.</summary>
+/// <summary>
+/// Evaluates paths in documents, as RedisJSON does, within the limits of <see cref="JsonPathLimits"/>. It reuses its buffers, so each thread needs its own.
+/// </summary>
 public sealed class JsonPathEvaluator
 {
     private const int KeptTerms = 1024;
@@ -301,5 +303,7 @@ public sealed class JsonPathEvaluator
     }
 
     private FilterOperand OperandOf(int at, int index) =>
-        _path.Nodes[at].Kind is PathNodeKind.FromCurrent or PathNodeKind.FromRoot ? new FilterOperand(_terms[index]) : new FilterOperand(_path, _path.Nodes[at]);
+        _path.Nodes[at].Kind is PathNodeKind.FromCurrent or PathNodeKind.FromRoot
+            ? new FilterOperand(_terms[index])
+            : new FilterOperand(_path, _path.Nodes[at]);
 }

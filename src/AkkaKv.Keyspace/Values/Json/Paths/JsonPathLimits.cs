@@ -1,6 +1,8 @@
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>The limits of path evaluation. They depend only on the path and the document, never on time or memory use, so every server reaches the same result.</summary>
+/// <summary>
+/// The limits of path evaluation. They depend only on the path and the document, never on time or memory use, so every server reaches the same result.
+/// </summary>
 public static class JsonPathLimits
 {
     /// <summary>The length of a path in bytes.</summary>
@@ -24,7 +26,9 @@ public static class JsonPathLimits
     /// <summary>The further steps for each byte of the document's text.</summary>
     public const int StepsPerByte = 4;
 
-    /// <summary>The room for the matches of one path in any document, in cells. A match takes <see cref="MatchCells"/>, and one for each level of its location.</summary>
+    /// <summary>
+    /// The room for the matches of one path in any document, in cells. A match takes <see cref="MatchCells"/>, and one for each level of its location.
+    /// </summary>
     public const long CellsBase = 1 << 20;
 
     /// <summary>The further cells for each byte of the document's text.</summary>

@@ -43,7 +43,10 @@ internal sealed class PathBudget
     /// <summary>Switches to another document with the steps that are left.</summary>
     public void Continue(JsonValue document) => (_document, _isMeasured, _textSize) = (document, HasFailed, 0);
 
-    /// <summary>Charges the steps for finding a child among <paramref name="count"/>. A small container may be packed and need a scan. It is always charged as if it were, because a document may be packed on one server and not on another.</summary>
+    /// <summary>
+    /// Charges the steps for finding a child among <paramref name="count"/>. A small container may be packed and need a scan. It is always charged as if it
+    /// were, because a document may be packed on one server and not on another.
+    /// </summary>
     public bool TrySpendOnSearch(int count) => TrySpend(1 + (count <= JsonTag.PackedMax ? count / 4 : 0));
 
     /// <summary>Takes <paramref name="steps"/>. False: there are not as many, or the evaluation has failed before.</summary>

@@ -3,7 +3,10 @@ using System.Text.Unicode;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>Parses the steps of a path into nodes; <see cref="FilterParser"/> parses the conditions. Blanks are allowed between tokens. Quoted names are unescaped in place.</summary>
+/// <summary>
+/// Parses the steps of a path into nodes; <see cref="FilterParser"/> parses the conditions. Blanks are allowed between tokens. Quoted names are unescaped in
+/// place.
+/// </summary>
 internal ref struct PathParser(JsonPath path, Span<byte> text)
 {
     private const string ExpectedStep = "expected one of the following: <string>, '*'";
