@@ -34,7 +34,7 @@ internal sealed class PathBudget
     /// <summary>The steps of a limited evaluation so far, counted up to those that it has in any document.</summary>
     public long StepsSpent => _isMeasured ? _stepsBase : _stepsBase - _stepsLeft;
 
-    public void Begin(JsonValue document, bool isLimited, long stepsBase)
+    public void Begin(JsonValue document, bool isLimited, long stepsBase = JsonPathLimits.StepsBase)
     {
         (_document, IsLimited, _isMeasured, _textSize, Failure) = (document, isLimited, false, 0, JsonPathFailure.None);
         (_stepsBase, _stepsLeft) = (stepsBase, isLimited ? stepsBase : long.MaxValue);
