@@ -114,7 +114,8 @@ internal static partial class ConfigurationLoader
             if (rewritten.Count > 0)
             {
                 settings = WithMembership(ReadSettings(disk, effective, problems), member,
-                    awaited) with { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder };
+                    awaited) with
+                { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder };
             }
 
             settings = settings with { Declared = declared, DeclaredUserLines = declaredUsers, Rewritten = rewritten };

@@ -37,14 +37,14 @@ internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
 
     private static ClusterMember Translate(Member member) =>
         new(member.Address, member.UniqueAddress.Uid, [.. member.Roles.Order(StringComparer.Ordinal)], member.Status switch
-    {
-        MemberStatus.Joining => ClusterMemberStatus.Joining,
-        MemberStatus.Leaving => ClusterMemberStatus.Leaving,
-        MemberStatus.Exiting => ClusterMemberStatus.Exiting,
-        MemberStatus.Down => ClusterMemberStatus.Down,
-        MemberStatus.Removed => ClusterMemberStatus.Removed,
-        _ => ClusterMemberStatus.Up,
-    });
+        {
+            MemberStatus.Joining => ClusterMemberStatus.Joining,
+            MemberStatus.Leaving => ClusterMemberStatus.Leaving,
+            MemberStatus.Exiting => ClusterMemberStatus.Exiting,
+            MemberStatus.Down => ClusterMemberStatus.Down,
+            MemberStatus.Removed => ClusterMemberStatus.Removed,
+            _ => ClusterMemberStatus.Up,
+        });
 
     private sealed class Subscription(IActorRef translator) : IDisposable
     {

@@ -286,7 +286,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             },
             AtWorkManifest => new KeyspaceBusyNotice(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(),
-                reader.ReadInt64()) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
+                reader.ReadInt64())
+            { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
             ViewAskedManifest => new SentinelViewRequest { OutlookVersion = HasMore(reader) ? reader.ReadInt32() : 0 },
             ViewManifest => new SentinelView(Encoding.UTF8.GetString(ReadCompressed(reader))),
             LeavesManifest => new HandoverNotice(reader.ReadString()),

@@ -189,6 +189,7 @@ internal sealed class ClusterActors : IClusterActorSystem
         return !settings.HasShards
             ? new NodeAnnouncement([.. ActorSystemConfiguration.Roles(settings)], host, port, id, "")
             : new NodeAnnouncement([.. ActorSystemConfiguration.Roles(settings)], host, port, id,
-                settings.Has(RoleSet.Data) ? settings.Replication.MasterName : "") { ViewDigest = 0 };
+                settings.Has(RoleSet.Data) ? settings.Replication.MasterName : "")
+            { ViewDigest = 0 };
     }
 }

@@ -67,7 +67,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         var directory = new SentinelDirectory(_profile, _masters, _journal, scripts, _shards, machine);
         var statistics = new SentinelStatistics(_profile, directory, scripts, _events, traffic, machine);
         var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines,
-            machine.Random) { RedisVersion = _profile.RedisVersion, Zone = _profile.Zone };
+            machine.Random)
+        { RedisVersion = _profile.RedisVersion, Zone = _profile.Zone };
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
         _passwordFiles.Start(settings, users);
         _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock) { Status = StatusCollector.Of(Context) };

@@ -70,7 +70,8 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         }
 
         return new Chain(chain.Id, chain.Shard, chain.BaseOffset, chain.Base.Bytes, chain.End, chain.Replaces,
-            events.All) { FirstPointMs = chain.FirstPointMs };
+            events.All)
+        { FirstPointMs = chain.FirstPointMs };
     });
 
     public string NameOfBase(string chainId) => files.PathOf($"{ArchiveNames.FolderOf(chainId)}/{ArchiveNames.Base}");

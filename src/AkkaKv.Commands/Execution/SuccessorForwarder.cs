@@ -38,8 +38,11 @@ internal sealed class SuccessorForwarder(CommandEngine engine)
     /// </summary>
     public bool CanForward(ClientSession session) =>
         IsForwarding && (session.Account is null or { HasAllPermissions: true }) && !RetryingClientLibraries.Has(session.LibraryName)
-        && session is { Kind: SessionKind.Normal, FindsMasterItself: false, Import: null, IsSubscribed: false, IsMonitor: false, Tracking: null,
-            ReplyMode: ReplyMode.On, Watched.Count: 0 };
+        && session is
+        {
+            Kind: SessionKind.Normal, FindsMasterItself: false, Import: null, IsSubscribed: false, IsMonitor: false, Tracking: null,
+            ReplyMode: ReplyMode.On, Watched.Count: 0
+        };
 
     /// <summary>Disconnects a client whose request cannot be forwarded, which makes it look for the new master.</summary>
     public ExecutionResult Disconnect(ClientSession session)

@@ -27,18 +27,18 @@ internal static class SettingTypes
 
     public static readonly SettingType<string> ZoneName =
         CheckedText(text => text.Any(char.IsControl) ? "argument must not contain control characters" : null) with
-    {
-        Read = (source, path) =>
         {
-            string name = source.Text(path);
-            if (name.Any(char.IsControl))
+            Read = (source, path) =>
             {
-                source.Report(path, "expected a name without line ends or other control characters");
-            }
+                string name = source.Text(path);
+                if (name.Any(char.IsControl))
+                {
+                    source.Report(path, "expected a name without line ends or other control characters");
+                }
 
-            return name;
-        },
-    };
+                return name;
+            },
+        };
 
     public static readonly SettingType<string> Addresses = AnyText with { Read = (source, path) => source.Addresses(path) };
 
@@ -75,7 +75,8 @@ internal static class SettingTypes
 
     public static readonly SettingType<ClientMemoryLimit> ClientMemory =
         new((text, ref value) => ClientMemoryLimit.Parse(text, out value), limit => limit.ToString(),
-            (source, path) => source.ClientMemory(path)) { IsSize = true };
+            (source, path) => source.ClientMemory(path))
+        { IsSize = true };
 
     public static readonly SettingType<KeyspaceEvents> EventLetters =
         new((text, ref value) => KeyspaceEventLetters.TryParse(text, out value) ? null : "Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.",

@@ -86,8 +86,14 @@ internal static class MigrationTransfer
 
         // Redis notices a refused connection only when it writes.
         { Stage: CallStage.Sending }
-            or { Error: SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.ConnectionReset
-            or SocketError.AddressNotAvailable } } =>
+            or
+        {
+            Error: SocketException
+            {
+                SocketErrorCode: SocketError.ConnectionRefused or SocketError.ConnectionReset
+            or SocketError.AddressNotAvailable
+            }
+        } =>
             new([], MigrationFailure.Writing),
         _ => new([], MigrationFailure.Connecting),
     };

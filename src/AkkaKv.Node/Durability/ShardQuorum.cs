@@ -101,11 +101,11 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>The member state reported to the sentinels; null without a quorum.</summary>
     public QuorumReport? Report =>
         !IsOn ? null : new QuorumReport(MemberState.Name, MemberState.Epoch, MemberState.IsWhole, MemberState.IsOn ? MemberState.Members : _declared.Names)
-    {
-        IsLoading = !_isLoaded,
-        HasUnmarkedKeys = MemberState.Epoch == 0 && HasKeys,
-        IsCutOff = _leadership is { IsCutOff: true },
-    };
+        {
+            IsLoading = !_isLoaded,
+            HasUnmarkedKeys = MemberState.Epoch == 0 && HasKeys,
+            IsCutOff = _leadership is { IsCutOff: true },
+        };
 
     /// <summary>For INFO; null: there is no quorum.</summary>
     public QuorumFacts? Facts => Report is not { } report ? null : new QuorumFacts(report.ToString())

@@ -20,18 +20,21 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         if (own.Silent != Settings.RoleSet.None)
         {
             yield return new("node_silent", cluster.Newest is null ? Severity.Down : Severity.Degraded, "This process is starting, or a script holds it up",
-                "Ask again.") { Subject = facts.Name };
+                "Ask again.")
+            { Subject = facts.Name };
         }
 
         if (own is { Router.IsReady: false, IsStopping: false } && !isDown)
         {
             yield return new("router_cut_off", Severity.Down, "This router reaches no master that serves",
-                "Check the masters, the network to them, and the certificates.") { Subject = facts.Name };
+                "Check the masters, the network to them, and the certificates.")
+            { Subject = facts.Name };
         }
         else if (own is { Router.Survey.Unreached: > 0, IsStopping: false } && !isDown)
         {
             yield return new("router_cut_off", Severity.Down, "This router does not reach all masters",
-                "Check the network to them, and the certificates.") { Subject = facts.Name };
+                "Check the network to them, and the certificates.")
+            { Subject = facts.Name };
         }
 
         if (own is not { Data: null, Sentinel: null })
@@ -81,7 +84,8 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
             foreach (var shard in cluster.Shards.DefaultIfEmpty())
             {
                 yield return new("no_slot_map", Severity.Down, "The cluster waits for its slot map",
-                    "Start all sentinels and data nodes. The sentinels' logs say which are missing.") { Shard = shard?.Name };
+                    "Start all sentinels and data nodes. The sentinels' logs say which are missing.")
+                { Shard = shard?.Name };
             }
         }
         else if (view.HasShards && missing > 0)
@@ -120,7 +124,8 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
             if (!shard.IsDetailed)
             {
                 yield return new("unknown", Severity.Degraded, "The sentinels run an earlier release, which reports too little",
-                    "Upgrade them.") { Shard = shard.Name };
+                    "Upgrade them.")
+                { Shard = shard.Name };
             }
         }
     }

@@ -30,7 +30,8 @@ internal static class CredentialCheck
         else if (certificates.ExpiresSoon)
         {
             yield return new("certificate_expiring", Severity.Warning, "A certificate expires soon",
-                Renew) { Subject = hours < 48 ? $"within {hours + 1} h" : $"in {hours / 24} days" };
+                Renew)
+            { Subject = hours < 48 ? $"within {hours + 1} h" : $"in {hours / 24} days" };
         }
 
         if (certificates.HasReloadFailed)

@@ -89,7 +89,8 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
         if (node.State == ProcessState.Syncing)
         {
             return new("node_syncing", Severity.Degraded, "A replica is catching up",
-                "Wait for it. The command shows its progress.") { Commands = [Cli("info", "replication")] };
+                "Wait for it. The command shows its progress.")
+            { Commands = [Cli("info", "replication")] };
         }
 
         if (shard.FindAttached(node) is { SilentSeconds: > SilentSecondsMax })
@@ -184,7 +185,8 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
 
     private Finding? FindStrayKeys() => node.IsMaster && Info.Integer("cluster_stray_keys") is > 0 and var count
         ? new("stray_keys", Severity.Warning, "A master holds keys of slots that it does not own",
-            "They take memory and are not served. See 'Keys of other shards' in docs/recovery.md.") { Subject = $"{count}" }
+            "They take memory and are not served. See 'Keys of other shards' in docs/recovery.md.")
+        { Subject = $"{count}" }
         : null;
 
     private string? Cli(params string[] words) => Finding.RedisCli(node.Address, words);

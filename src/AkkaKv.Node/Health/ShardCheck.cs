@@ -142,10 +142,10 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 
     private Finding DescribeMissingReplica() =>
         new("no_promotable_replica", Severity.Degraded, "No replica could take over from the master", "Run a replica whose replica-priority is not 0.")
-    {
-        Commands =
+        {
+            Commands =
             [Finding.RedisCli(shard.Nodes.FirstOrDefault(node => node.Info["slave_priority"] == "0")?.Address, "config", "set", "replica-priority", "100")],
-    };
+        };
 
     private Finding? FindFailedElections()
     {

@@ -98,7 +98,8 @@ internal sealed class ImportRequest
 
         _isCalling = true;
         var request = RespRequest.Of(new ConnectRequest(source.Host, source.Port, _host.Tls()), AnswerMax,
-            commands) with { Logins = _host.Login(), Traffic = _host.Traffic };
+            commands) with
+        { Logins = _host.Login(), Traffic = _host.Traffic };
         RespCall.Start(_host.Machine.Network, _host.Machine.Workers, request, outcome => _host.Keyspace.Post(new Answered(this, answered, outcome)));
     }
 

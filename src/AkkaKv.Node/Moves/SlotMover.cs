@@ -187,7 +187,8 @@ internal sealed class SlotMover
         {
             _loadAt = Now + LoadReportIntervalMs;
             _host.ReportLoad(new ShardLoad(Cluster.ShardName, _host.Engine.Store.UsedMemory,
-                _host.Engine.Statistics.Commands.PerSecond) { Leaves = _isLeaving, IsIndivisible = _giver.IsIndivisible });
+                _host.Engine.Statistics.Commands.PerSecond)
+            { Leaves = _isLeaving, IsIndivisible = _giver.IsIndivisible });
         }
 
         Current?.Tick();

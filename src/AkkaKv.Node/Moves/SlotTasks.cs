@@ -46,19 +46,19 @@ internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotMigration
 
     private static SlotMigrationTask TaskOf(SlotMoveReport report) =>
         new(report.TaskId ?? report.Move.Id, report.Move.Slots, report.Move.From, report.Move.To, report.CreatedAtMs)
-    {
-        State = report.State switch
         {
-            "snapshotting" => "send-bulk-and-stream",
-            "replicating" => "send-stream",
-            "failover-paused" => "handoff-prep",
-            "failover-granted" => "handoff",
-            "success" => SlotMigrationTask.Completed,
-            "cancelled" => SlotMigrationTask.Canceled,
-            var same => same,
-        },
-        Error = report.State == "success" ? "" : report.Message,
-        EndedAtMs = report.State is "success" or "cancelled" or "failed" ? report.ChangedAtMs : null,
-        PauseMs = report.PauseMs,
-    };
+            State = report.State switch
+            {
+                "snapshotting" => "send-bulk-and-stream",
+                "replicating" => "send-stream",
+                "failover-paused" => "handoff-prep",
+                "failover-granted" => "handoff",
+                "success" => SlotMigrationTask.Completed,
+                "cancelled" => SlotMigrationTask.Canceled,
+                var same => same,
+            },
+            Error = report.State == "success" ? "" : report.Message,
+            EndedAtMs = report.State is "success" or "cancelled" or "failed" ? report.ChangedAtMs : null,
+            PauseMs = report.PauseMs,
+        };
 }

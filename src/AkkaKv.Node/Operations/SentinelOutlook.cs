@@ -94,13 +94,13 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
 
     private static InstanceOutlook Of(InstanceReport node, bool isMaster) =>
         new(node.Address.ToString(), isMaster, node.IsDown ? "down" : node.IsInStep ? "ok" : "behind", node.Offset)
-    {
-        Info = ObservedNode.Excerpt(node.Contact.Info),
-        InfoAgeMs = node.Contact.InfoAgeMs,
-        IsConnected = node.Contact.IsConnected,
-        RefusesLogin = node.Contact.RefusesLogin,
-        IsPromotable = node.IsPromotable,
-    };
+        {
+            Info = ObservedNode.Excerpt(node.Contact.Info),
+            InfoAgeMs = node.Contact.InfoAgeMs,
+            IsConnected = node.Contact.IsConnected,
+            RefusesLogin = node.Contact.RefusesLogin,
+            IsPromotable = node.IsPromotable,
+        };
 
     private static FailoverOutlook Of(FailoverReport failover, DateTimeOffset now) => new(
         failover.Epoch, failover.From.ToString(), failover.To?.ToString(), failover.Manual, failover.Outcome,

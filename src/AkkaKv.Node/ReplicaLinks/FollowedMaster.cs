@@ -222,7 +222,8 @@ internal sealed class FollowedMaster
         var engine = _context.Engine;
         var use = engine.KeyUseAt(_context.Machine.Clock.UnixMs());
         return new SnapshotLoad(begin.Id, begin.Offset, engine.Store.DatabaseCount, engine.Store.HashSeed, engine.Store.Grouping,
-            use) { MasterEpoch = begin.MasterEpoch };
+            use)
+        { MasterEpoch = begin.MasterEpoch };
     }
 
     /// <summary>A loaded snapshot becomes the node's data, and its history the node's.</summary>

@@ -80,15 +80,15 @@ internal static class ReplicaDialect
 
     private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasVectorSets, bool hasModules) =>
         (knowsFieldExpiry, knowsStreamState) switch
-    {
-        (false, _) => hasModules ? Dialect.Redis70WithModules : Dialect.Redis70,
+        {
+            (false, _) => hasModules ? Dialect.Redis70WithModules : Dialect.Redis70,
 
-        // Redis 8 can be built without vector sets. It then gets what 7.4 gets.
-        (true, not null) when !hasVectorSets => hasModules ? Dialect.Redis74WithModules : Dialect.Redis74,
-        (true, false) => hasModules ? Dialect.Redis80WithModules : Dialect.Redis80,
-        (true, true) => hasModules ? Dialect.Redis88WithModules : Dialect.Redis88,
-        _ => null,
-    };
+            // Redis 8 can be built without vector sets. It then gets what 7.4 gets.
+            (true, not null) when !hasVectorSets => hasModules ? Dialect.Redis74WithModules : Dialect.Redis74,
+            (true, false) => hasModules ? Dialect.Redis80WithModules : Dialect.Redis80,
+            (true, true) => hasModules ? Dialect.Redis88WithModules : Dialect.Redis88,
+            _ => null,
+        };
 
     /// <summary>A module may count the arguments itself. Then the login or the role is checked first, but only after the command was found.</summary>
     private static bool KnowsModuleCommand(ReadOnlySpan<byte> reply) => Knows(reply) ?? reply.StartsWith("-"u8);

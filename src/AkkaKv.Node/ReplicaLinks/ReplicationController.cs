@@ -343,7 +343,8 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc/>
     public ReplicationFacts GetFacts() =>
         ReplicationReport.Create(_history, _replicas, _master.View(), MayDiffer, IsReplica ? null : _fence, _failover.State,
-            _context.MonotonicMs) with { Quorum = Quorum.Facts, ClusterId = ClusterId };
+            _context.MonotonicMs) with
+        { Quorum = Quorum.Facts, ClusterId = ClusterId };
 
     void IQuorumHost.LeadershipEnded() => _listener.LeadershipEnded();
 

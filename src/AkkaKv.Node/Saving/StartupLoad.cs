@@ -227,7 +227,8 @@ internal sealed class StartupLoad(
 
     private AofLoad LoadOfAof(Store store, RdbFileLoad? rdb, bool isLive) =>
         new(context.Machine, aof.Directory, store, persistence.KeyUse, PersistenceNow, EngineConfiguration.Of(settings), rdb,
-            _log) { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };
+            _log)
+        { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };
 
     private void End(Exception? failure)
     {

@@ -97,21 +97,21 @@ internal static class SentinelConfiguration
     /// <summary>The options of the whole sentinel: those that SENTINEL CONFIG SET changed, or as declared.</summary>
     public static SentinelOptions Options(SentinelSettings settings, SentinelState state, bool hasShards, string peerPassword) =>
         (state.Options ?? new SentinelOptions
-    {
-        ResolveHostnames = settings.ResolveHostnames,
-        AnnounceHostnames = settings.AnnounceHostnames,
-        AnnounceIp = settings.AnnounceHost,
-        AnnouncePort = settings.AnnouncePort,
-        SentinelUser = settings.PeerUser,
-        SentinelPassword = peerPassword,
-    })
+        {
+            ResolveHostnames = settings.ResolveHostnames,
+            AnnounceHostnames = settings.AnnounceHostnames,
+            AnnounceIp = settings.AnnounceHost,
+            AnnouncePort = settings.AnnouncePort,
+            SentinelUser = settings.PeerUser,
+            SentinelPassword = peerPassword,
+        })
     with
-    {
-        DenyScriptsReconfig = settings.DenyScriptsReconfig,
-        Balance = hasShards ? state.Options?.Balance ?? settings.Balances : null,
-        BalanceExcept = state.Options?.BalanceExcept ?? string.Join(' ', settings.BalanceExcept),
-        AwaitsRestore = state.AwaitsRestore,
-    };
+        {
+            DenyScriptsReconfig = settings.DenyScriptsReconfig,
+            Balance = hasShards ? state.Options?.Balance ?? settings.Balances : null,
+            BalanceExcept = state.Options?.BalanceExcept ?? string.Join(' ', settings.BalanceExcept),
+            AwaitsRestore = state.AwaitsRestore,
+        };
 
     /// <summary>The masters to watch at startup: the declared ones except those removed by SENTINEL REMOVE, plus those added by SENTINEL MONITOR.</summary>
     public static IEnumerable<MasterSettings> WatchedAtStart(NodeSettings settings, SentinelState state)

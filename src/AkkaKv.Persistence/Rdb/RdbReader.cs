@@ -180,7 +180,8 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         {
             // In a file of an older version an unknown type can only be damage.
             throw new RdbFormatException($"{unknown.Message}; the file has {_writer}'s format version {_version}",
-                Position) { IsUnsupported = _version >= RdbWriter.NewestFormatVersion };
+                Position)
+            { IsUnsupported = _version >= RdbWriter.NewestFormatVersion };
         }
         catch (RdbRefusedException refusal)
         {

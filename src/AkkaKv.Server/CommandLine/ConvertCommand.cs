@@ -56,7 +56,8 @@ internal static class ConvertCommand
             }
 
             var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance,
-                parsed.GetValue(databases)) { DropsIndexes = parsed.GetValue(withoutIndexes) };
+                parsed.GetValue(databases))
+            { DropsIndexes = parsed.GetValue(withoutIndexes) };
             string? problem = conversion.Convert(
                 parsed.GetValue(source)!, parsed.GetValue(target)!, Servers[parsed.GetValue(server)!], parsed.GetValue(aof) ? "appendonly.aof" : null);
             if (problem is null)

@@ -192,8 +192,11 @@ internal sealed record ClusterOptions
     private static ClusterOptions DrawRareEvents(ClusterOptions options, SimulationRandom random)
     {
         var hasBulkWriter = random.Chance(0.6)
-            && options is { Layout: Layout.DeclaredShards, Shards: > 1, HasQuorum: true, AppendFsync: null, MaxMemoryBytes: 0,
-                Weather.WindowBytes: >= 256 * 1024 };
+            && options is
+            {
+                Layout: Layout.DeclaredShards, Shards: > 1, HasQuorum: true, AppendFsync: null, MaxMemoryBytes: 0,
+                Weather.WindowBytes: >= 256 * 1024
+            };
         return options with
         {
             HasBulkWriter = hasBulkWriter,
@@ -222,10 +225,10 @@ internal sealed record ClusterOptions
     /// <summary>Queries are cut into slices by time, so most of these worlds have slow machines.</summary>
     private static ClusterOptions DrawSearch(ClusterOptions options, SimulationRandom random) =>
         !random.Chance(options.HasShards ? 0.4 : 0.15) ? options : options with
-    {
-        ClockReadingNs = random.Pick(options.ClockReadingNs, 20_000, 50_000, 50_000),
-        Workload = options.Workload with { HasSearch = true, Database = 0 },
-    };
+        {
+            ClockReadingNs = random.Pick(options.ClockReadingNs, 20_000, 50_000, 50_000),
+            Workload = options.Workload with { HasSearch = true, Database = 0 },
+        };
 
     private static string[] DrawDataTuning(SimulationRandom random) =>
     [

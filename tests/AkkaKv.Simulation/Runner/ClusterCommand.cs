@@ -37,7 +37,8 @@ internal static class ClusterCommand
                 case "--from" when isNumber: plan = plan with { From = number }; break;
                 case "--workers" when isNumber && number > 0: plan = plan with { Workers = (int)number }; break;
                 case "--faults"
-                    when text.Split(',').All(name => FaultSchedule.Known.Any(kind => kind.Name == name)): plan = plan with { Faults = text.Split(',') }; break;
+                    when text.Split(',').All(name => FaultSchedule.Known.Any(kind => kind.Name == name)):
+                    plan = plan with { Faults = text.Split(',') }; break;
                 case "--with": plan = plan with { Filter = new WorldFilter(text) }; break;
                 default:
                     Console.Error.WriteLine($"Unknown option or wrong value: {arguments[index]} {text}".TrimEnd());

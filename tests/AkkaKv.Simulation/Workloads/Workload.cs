@@ -56,7 +56,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         foreach (var kind in options.ModuleKinds)
         {
             var client = new SequentialClient(_context, _reference, random.Fork(), kind.ToString().ToLowerInvariant(),
-                ModuleShapes.Of(kind)) { GroupLengthMax = 80 };
+                ModuleShapes.Of(kind))
+            { GroupLengthMax = 80 };
             client.Wrote += () => _moduleWrites[kind]++;
             client.Start(ModulePauseMs);
         }
@@ -105,7 +106,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
                 break;
             case WorkloadKind.LargeCollections:
                 new SequentialClient(_context, _reference, chance, "large-collections",
-                    DataShapes.LargeCollections) { GroupLengthMax = 12, ReadShare = 0.1 }.Start(1800);
+                    DataShapes.LargeCollections)
+                { GroupLengthMax = 12, ReadShare = 0.1 }.Start(1800);
                 break;
             case WorkloadKind.HugeStream:
                 new SequentialClient(_context, _reference, chance, "huge-stream", DataShapes.HugeStream) { GroupLengthMax = 1, GroupsMax = 1 }.Start(1000);

@@ -58,7 +58,8 @@ public sealed class ProcessExitDetectorTests : IBeacons
         _probe.Feed(new LeaseMessageArrived(Request));
         _probe.Feed(new PeerMessageArrived(
             new SentinelHello("mymaster", "s3", new HostPort("127.0.0.1", 26003), 0, MonitorProbe.Master, 0, true, "", 0, FailoverPhase.None,
-                0) { EndedRunId = ended }));
+                0)
+            { EndedRunId = ended }));
 
         Assert.Equal(votes, Votes());
     }

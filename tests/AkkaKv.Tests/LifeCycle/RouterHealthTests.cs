@@ -7,7 +7,8 @@ namespace AkkaKv.Tests.LifeCycle;
 public sealed class RouterHealthTests
 {
     private static readonly RouterReport Serving = new("mymaster", new HostPort("10.0.0.11", 6379), ConfigEpoch: 0, Clients: 0, MaxClients: 10,
-        BytesReceived: 0, BytesSent: 0) { IsReady = true };
+        BytesReceived: 0, BytesSent: 0)
+    { IsReady = true };
 
     [Fact]
     public void A_router_that_reaches_a_master_is_ready() => Assert.Null(NodeHealth.Problem(new NodeReport { Router = Serving }));

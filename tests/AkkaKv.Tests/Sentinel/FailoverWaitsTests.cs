@@ -107,5 +107,6 @@ public class FailoverWaitsTests
 
     private static LeaseMessageArrived LeaseRequestOf(SentinelWorld world, int port, long epoch, bool establishes) =>
         new(new LeaseRequest("mymaster", world.Instance(port)!.RunId, 1, world.Now, world.Instance(port)!.Address,
-            IsDirect: true) { Epoch = epoch, Establishes = establishes });
+            IsDirect: true)
+        { Epoch = epoch, Establishes = establishes });
 }

@@ -142,7 +142,8 @@ public class QuorumReplicaSelectionTests
         {
             sentinel.Feed(new LeaseMessageArrived(
                 new LeaseRequest("mymaster", world.Instance(7001)!.RunId, 1, world.Now, world.Instance(7001)!.Address,
-                    IsDirect: true) { Epoch = 2, Establishes = true }));
+                    IsDirect: true)
+                { Epoch = 2, Establishes = true }));
         }
 
         world.Run(100);

@@ -111,7 +111,8 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
                 || (expected.Bytes[0] == actual.Bytes[0]
                     && SessionReplies.Essence(request, expected, single.Ids) == SessionReplies.Essence(request, actual, router.Ids));
         return isSame ? null : Difference($"reply to {request?.Name}", request?.ToString() ?? "the end of a wait", expected,
-            actual) with { IsDocumented = IsDocumented(request, actual) };
+            actual) with
+        { IsDocumented = IsDocumented(request, actual) };
     }
 
     private bool IsDocumented(Request? request, Frame reply) =>

@@ -109,7 +109,8 @@ internal sealed class SentinelWorld
         {
             sentinel.FeedAfter(LatencyMs, new NodeStatusArrived(
                 new NodeStatus(instance.Address, instance.RunId, role, master, master is not null, 0, instance.Offset,
-                    instance.Priority) { Quorum = instance.Quorum }));
+                    instance.Priority)
+                { Quorum = instance.Quorum }));
         }
     }
 
