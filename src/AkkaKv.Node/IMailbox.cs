@@ -1,8 +1,8 @@
 namespace AkkaKv.Node;
 
-/// <summary>An actor as the cores see it. It handles its messages one at a time, in the order in which they were posted.</summary>
+/// <summary>An actor's mailbox. The actor handles its messages one at a time, in the order in which they were posted.</summary>
 public interface IMailbox
 {
-    /// <summary>Safe from any thread. If the actor is idle, it may handle the message before this returns.</summary>
+    /// <summary>Sends a message to the actor, from any thread. An idle actor may handle the message before this method returns.</summary>
     void Post(object message);
 }

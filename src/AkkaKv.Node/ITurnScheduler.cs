@@ -1,15 +1,15 @@
 namespace AkkaKv.Node;
 
-/// <summary>Runs a core's work in a later turn of its actor, so that the work needs no locks. Work is dropped when the actor stops or restarts.</summary>
+/// <summary>Runs work in a later turn of the owning actor, so that the work needs no locks. Work is dropped when the actor stops or restarts.</summary>
 public interface ITurnScheduler
 {
-    /// <summary>Runs the work after the messages that are waiting now. Safe from any thread, unlike the other members.</summary>
+    /// <summary>Runs the work after the messages already in the actor's mailbox. Safe from any thread, unlike the other members.</summary>
     void Post(Action work);
 
-    /// <summary>Runs the work once after a delay. It replaces a timer with the same name.</summary>
+    /// <summary>Starts a timer that runs the work once after a delay, replacing any timer with the same name.</summary>
     void StartTimer(string name, TimeSpan delay, Action work);
 
-    /// <summary>Runs the work after a delay, and then at an interval. It replaces a timer with the same name.</summary>
+    /// <summary>Starts a timer that runs the work after a delay and then at an interval, replacing any timer with the same name.</summary>
     void StartPeriodicTimer(string name, TimeSpan delay, TimeSpan interval, Action work);
 
     /// <summary>Cancels a timer. Its work does not run, even if it is already due.</summary>

@@ -18,22 +18,22 @@ public sealed record Machine
         Beacons = SystemBeacons.Instance,
     };
 
-    /// <summary>The time.</summary>
+    /// <summary>The machine's clocks.</summary>
     public required IClock Clock { get; init; }
 
-    /// <summary>Sockets and host names.</summary>
+    /// <summary>The machine's sockets and host name resolution.</summary>
     public required INetwork Network { get; init; }
 
     /// <summary>The process id and resource usage.</summary>
     public required IProcess Process { get; init; }
 
-    /// <summary>Random numbers.</summary>
+    /// <summary>The source of random numbers.</summary>
     public required IRandomSource Random { get; init; }
 
-    /// <summary>Background work and timers.</summary>
+    /// <summary>The threads that run background work and timers.</summary>
     public required IWorkers Workers { get; init; }
 
-    /// <summary>Files.</summary>
+    /// <summary>The machine's file system.</summary>
     public required IDisk Disk { get; init; }
 
     /// <summary>Detects that another process on this machine has ended; null if that is not available.</summary>

@@ -6,7 +6,7 @@ namespace AkkaKv.Node;
 /// Runs steps one at a time, in the order in which they were posted, for state that no actor can own because it outlives the actor systems. Safe from any
 /// thread.
 /// </summary>
-/// <param name="workers">Run the steps, so that a step never runs inside <see cref="Post"/>.</param>
+/// <param name="workers">The worker threads that run the steps, so that a step never runs inside <see cref="Post"/>.</param>
 /// <param name="failed">Receives the exception of a step, before the next step runs.</param>
 public sealed class SerialQueue(IWorkers workers, Action<Exception> failed)
 {

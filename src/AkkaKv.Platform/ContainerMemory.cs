@@ -3,10 +3,10 @@ using System.Globalization;
 namespace AkkaKv.Platform;
 
 /// <summary>The memory that this process may use before the kernel kills it.</summary>
-/// <remarks>.NET's own figure is the limit of its managed heap, 75 % of a container's. The data are not on that heap.</remarks>
+/// <remarks>The runtime's own memory figure is the limit of its managed heap, 75 % of a container's limit. The stored keys and values are not on that heap.</remarks>
 public static class ContainerMemory
 {
-    /// <summary>The lowest limit of the process's control group and its parents, in cgroup v1 or v2, and at most the machine's memory.</summary>
+    /// <summary>The lowest memory limit of the process's control group and its parents, in cgroup v1 or v2, and at most the machine's memory.</summary>
     public static long ReadLimitBytes(IDisk disk) => ListLimitFiles(disk)
         .Select(file => ReadLines(disk, file) is [var text] && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0)
         .Where(bytes => bytes > 0)
@@ -15,7 +15,7 @@ public static class ContainerMemory
 
     private static IEnumerable<string> ListLimitFiles(IDisk disk)
     {
-        // The lines are ID:CONTROLLERS:PATH. The line of cgroup v2 names no controller.
+        // The lines of /proc/self/cgroup are ID:CONTROLLERS:PATH. The line of cgroup v2 names no controller.
         var groups = ReadLines(disk, "/proc/self/cgroup").Select(line => line.Split(':', 3)).Where(fields => fields.Length == 3).ToList();
         foreach (var mount in ReadLines(disk, "/proc/self/mountinfo"))
         {
@@ -35,7 +35,7 @@ public static class ContainerMemory
                 continue;
             }
 
-            // A container may have only its own part of the tree mounted.
+            // A container may have only its own part of the cgroup tree mounted.
             var (rootNames, names) = (SplitPath(root.Replace(@"\040", " ").Replace(@"\134", @"\")), SplitPath(group));
             if (!names.Take(rootNames.Length).SequenceEqual(rootNames))
             {

@@ -24,16 +24,16 @@ public sealed class FileContents
         return contents;
     }
 
-    /// <summary>Whether one of the files was there, readable or not.</summary>
+    /// <summary>Whether the given file existed when the group was read, readable or not.</summary>
     public bool Exists(string path) => _files[path].Problem != Missing;
 
-    /// <summary>The bytes of one of the files.</summary>
-    /// <exception cref="IOException">It could not be read.</exception>
+    /// <summary>The bytes of the given file, as they were when the group was read.</summary>
+    /// <exception cref="IOException">The file could not be read.</exception>
     public byte[] GetBytes(string path) =>
         _files[path].Problem is { } problem ? throw new IOException($"{path} cannot be read: {problem}") : _files[path].Bytes;
 
     /// <summary>The text of one of the files: UTF-8, unless a byte order mark says otherwise.</summary>
-    /// <exception cref="IOException">It could not be read.</exception>
+    /// <exception cref="IOException">The file could not be read.</exception>
     public string GetText(string path)
     {
         using var reader = new StreamReader(new MemoryStream(GetBytes(path)));

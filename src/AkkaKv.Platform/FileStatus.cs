@@ -1,7 +1,7 @@
 namespace AkkaKv.Platform;
 
 /// <summary>The metadata of a file.</summary>
-/// <param name="Length">Its length in bytes.</param>
-/// <param name="LastWriteUtc">When it was last written.</param>
-/// <param name="Permissions">Its Unix permissions; null on Windows.</param>
+/// <param name="Length">The file's length in bytes.</param>
+/// <param name="LastWriteUtc">When the file was last written.</param>
+/// <param name="Permissions">The file's Unix permissions; null on Windows.</param>
 public readonly record struct FileStatus(long Length, DateTime LastWriteUtc, UnixFileMode? Permissions);

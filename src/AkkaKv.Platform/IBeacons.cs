@@ -3,7 +3,7 @@ namespace AkkaKv.Platform;
 /// <summary>The result of probing a process's beacon, which shows whether the process still exists.</summary>
 public enum BeaconState
 {
-    /// <summary>The probe has failed.</summary>
+    /// <summary>The probe has failed, so it is unknown whether the process exists.</summary>
     Unknown,
 
     /// <summary>The process exists, though it may be stopped.</summary>
@@ -18,9 +18,9 @@ public enum BeaconState
 /// </summary>
 public interface IBeacons
 {
-    /// <summary>The beacon of this process; empty if it can have none.</summary>
+    /// <summary>The name that the kernel holds to show that this process is alive; empty if the process can have no such beacon.</summary>
     string Own { get; }
 
-    /// <summary>Asks the local kernel for a beacon. It never blocks, and no packet is sent.</summary>
+    /// <summary>Asks the local kernel whether the process with the given beacon name still exists. The call never blocks, and no packet is sent.</summary>
     BeaconState Probe(string name);
 }

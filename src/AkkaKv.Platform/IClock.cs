@@ -16,7 +16,7 @@ public interface IClock
     DateTimeOffset UtcNow { get; }
 }
 
-/// <summary>Readings that follow from those of an <see cref="IClock"/>.</summary>
+/// <summary>Time values derived from the readings of an <see cref="IClock"/>.</summary>
 public static class ClockExtensions
 {
     /// <summary>The time of day in milliseconds since 1970.</summary>

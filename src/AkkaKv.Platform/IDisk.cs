@@ -7,15 +7,15 @@ namespace AkkaKv.Platform;
 /// </remarks>
 public interface IDisk
 {
-    /// <summary>Changes whenever the machine starts, and so whenever unsynced data may have been lost. Empty if the system has no such id.</summary>
+    /// <summary>The machine's boot id, which changes whenever the machine starts, and so whenever unsynced data may have been lost. Empty if the system has no such id.</summary>
     string BootId { get; }
 
-    /// <summary>Keeps this process's temporary files apart from those of other processes on the machine.</summary>
+    /// <summary>The process id, which keeps this process's temporary files apart from those of other processes on the machine.</summary>
     int ProcessId { get; }
 
     /// <summary>Opens a file, without a buffer.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="mode">Whether it is created or emptied. <see cref="FileMode.Append"/> is not supported.</param>
+    /// <param name="path">The path of the file to open.</param>
+    /// <param name="mode">Whether the file is created or emptied. <see cref="FileMode.Append"/> is not supported.</param>
     /// <param name="access">Whether the caller reads, writes or both.</param>
     /// <param name="share">The access that other processes keep meanwhile. <see cref="FileShare.None"/> takes a lock that ends with the process.</param>
     /// <param name="options">Hints for the system, or <see cref="FileOptions.DeleteOnClose"/>.</param>

@@ -3,13 +3,13 @@ namespace AkkaKv.Platform;
 /// <summary>An open file of an <see cref="IDisk"/>. It has no buffer and no position.</summary>
 public interface IDiskFile : IDisposable
 {
-    /// <summary>The length in bytes. Each reading is a system call.</summary>
+    /// <summary>The file's length in bytes. Each reading is a system call.</summary>
     long Length { get; }
 
     /// <summary>Reads from an offset. Returns the number of bytes read, which is 0 at the end of the file.</summary>
     int Read(Span<byte> buffer, long offset);
 
-    /// <summary>Writes at an offset.</summary>
+    /// <summary>Writes bytes at an offset in the file.</summary>
     /// <exception cref="IOException">The disk is full or broken. Some of the bytes may have been written.</exception>
     void Write(ReadOnlySpan<byte> bytes, long offset);
 

@@ -39,8 +39,8 @@ public sealed record ProcessIdentity(int Id, string Executable, string Operating
 }
 
 /// <summary>The memory and processor time that a process uses.</summary>
-/// <param name="ResidentBytes">Resident memory.</param>
-/// <param name="ManagedBytes">The managed heap.</param>
+/// <param name="ResidentBytes">The process's resident memory in bytes.</param>
+/// <param name="ManagedBytes">The size of the managed heap in bytes.</param>
 /// <param name="UserTime">Processor time in user mode.</param>
 /// <param name="SystemTime">Processor time in the kernel.</param>
 public readonly record struct ProcessUsage(long ResidentBytes, long ManagedBytes, TimeSpan UserTime, TimeSpan SystemTime);

@@ -1,13 +1,13 @@
 namespace AkkaKv.Platform;
 
-/// <summary>A machine's random numbers. The real ones are fit for secrets. Safe from any thread.</summary>
+/// <summary>A machine's source of random numbers. Outside the simulator the numbers are fit for secrets. Safe from any thread.</summary>
 public interface IRandomSource
 {
     /// <summary>Fills the span with random bytes.</summary>
     void Fill(Span<byte> bytes);
 }
 
-/// <summary>Random values of other types.</summary>
+/// <summary>Derives random numbers, byte arrays and strings from an <see cref="IRandomSource"/>.</summary>
 public static class RandomSourceExtensions
 {
     /// <summary>64 random bits.</summary>
@@ -18,10 +18,10 @@ public static class RandomSourceExtensions
         return BitConverter.ToUInt64(bytes);
     }
 
-    /// <summary>A number from 0 up to <paramref name="bound"/>, which is excluded.</summary>
+    /// <summary>A random integer from 0 up to <paramref name="bound"/>, which is excluded.</summary>
     public static int Next(this IRandomSource random, int bound) => (int)(random.NextUInt64() % (ulong)bound);
 
-    /// <summary>A number from 0 up to 1, which is excluded.</summary>
+    /// <summary>A random number from 0 up to 1, which is excluded.</summary>
     public static double NextDouble(this IRandomSource random) => (random.NextUInt64() >> 11) / (double)(1UL << 53);
 
     /// <summary>A new array of random bytes.</summary>
@@ -32,7 +32,7 @@ public static class RandomSourceExtensions
         return bytes;
     }
 
-    /// <summary>An even number of lowercase hexadecimal digits.</summary>
+    /// <summary>A random string of lowercase hexadecimal digits, whose length must be even.</summary>
     public static string NextHex(this IRandomSource random, int digits) => Convert.ToHexStringLower(random.NextBytes(digits / 2));
 
     /// <summary>Puts the items into a random order.</summary>

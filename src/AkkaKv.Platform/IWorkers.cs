@@ -7,10 +7,10 @@ namespace AkkaKv.Platform;
 /// </remarks>
 public interface IWorkers
 {
-    /// <summary>Runs short work soon, without allocating.</summary>
+    /// <summary>Runs a short work item on the thread pool, without allocating.</summary>
     void Run(IThreadPoolWorkItem work);
 
-    /// <summary>Runs short work soon.</summary>
+    /// <summary>Runs a short action on the thread pool.</summary>
     void Run(Action work);
 
     /// <summary>Runs work that may block on the disk for long, on a thread of its own.</summary>
@@ -21,15 +21,15 @@ public interface IWorkers
     /// piece of work of its own, and a message that a step posts is never handled inside that step.
     /// </summary>
     /// <param name="name">The thread's name.</param>
-    /// <param name="step">Does the next part of the job.</param>
+    /// <param name="step">Does the next part of the worker's job, and returns when the following step is to run.</param>
     IWorker StartWorker(string name, Func<WorkerNextStep> step);
 
     /// <summary>Runs short work once after a delay. Disposing the result cancels it.</summary>
     IDisposable RunAfter(TimeSpan delay, Action work);
 
     /// <summary>Blocks the caller until other work has made a condition true. It polls, so it is for rare events such as a shutdown.</summary>
-    /// <param name="isDone">The condition.</param>
+    /// <param name="isDone">The condition to wait for.</param>
     /// <param name="timeout">The longest wait, or <see cref="Timeout.InfiniteTimeSpan"/>.</param>
-    /// <returns>False after the timeout.</returns>
+    /// <returns>True if the condition became true; false after the timeout.</returns>
     bool WaitUntil(Func<bool> isDone, TimeSpan timeout);
 }

@@ -5,7 +5,7 @@ namespace AkkaKv.Platform;
 /// <summary>The machine's physical memory, which Redis reports as <c>total_system_memory</c> inside a container, too.</summary>
 internal static class MachineMemory
 {
-    /// <summary>In bytes. Without <c>/proc</c> it is what the runtime may use, which is the same unless a limit is set.</summary>
+    /// <summary>The machine's physical memory in bytes. Without <c>/proc</c>, the memory that the runtime may use, which is the same unless a limit is set.</summary>
     public static long TotalBytes { get; } = ReadTotalBytes() ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     private static long? ReadTotalBytes()

@@ -20,9 +20,7 @@ public sealed class RotatingSecret(SecretPair initial)
     /// <inheritdoc cref="SecretPair.Current"/>
     public string Current => _value.Current;
 
-    /// <summary>
-    /// Reports later changes in their order, on the thread that makes them. Subscribe before reading <see cref="Value"/>, so that no change is missed.
-    /// </summary>
+    /// <summary>Reports later changes of the secret in their order, on the thread that makes them. Subscribe before reading <see cref="Value"/>, so that no change is missed.</summary>
     public IDisposable Subscribe(Action<SecretPair> changed)
     {
         var subscription = new Subscription(this, changed);
@@ -34,7 +32,7 @@ public sealed class RotatingSecret(SecretPair initial)
         return subscription;
     }
 
-    /// <summary>Replaces the value and notifies the subscribers. Returns false if it is unchanged.</summary>
+    /// <summary>Replaces the secret and notifies the subscribers. Returns false if the secret is unchanged.</summary>
     public bool Change(SecretPair value)
     {
         lock (_changing)
@@ -53,7 +51,7 @@ public sealed class RotatingSecret(SecretPair initial)
         }
     }
 
-    /// <summary>Never shows the secret.</summary>
+    /// <summary>Returns a placeholder text that never shows the secret.</summary>
     public override string ToString() => _value.ToString();
 
     private sealed class Subscription(RotatingSecret secret, Action<SecretPair> changed) : IDisposable

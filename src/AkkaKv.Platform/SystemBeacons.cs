@@ -6,10 +6,7 @@ namespace AkkaKv.Platform;
 /// <summary>
 /// On Linux a beacon is a datagram socket with an abstract Unix address, which is visible within one network namespace. Other systems have none.
 /// </summary>
-/// <remarks>
-/// The address is no file, so it cannot be deleted, and firewalls do not see it. A process id would not do: it is reused, and means another process in each
-/// container. The descriptor is never closed, and has no handle that a finalizer could close.
-/// </remarks>
+/// <remarks>A beacon's socket address is no file, so it cannot be deleted, and firewalls do not see it. A process id would not do: it is reused, and means another process in each container. The descriptor is never closed, and has no handle that a finalizer could close.</remarks>
 public sealed partial class SystemBeacons : IBeacons
 {
     private const int NameLength = 32;
@@ -25,7 +22,7 @@ public sealed partial class SystemBeacons : IBeacons
     {
     }
 
-    /// <summary>The single instance.</summary>
+    /// <summary>The shared instance of the operating system's process beacons.</summary>
     public static SystemBeacons Instance { get; } = new();
 
     /// <inheritdoc/>
@@ -62,7 +59,7 @@ public sealed partial class SystemBeacons : IBeacons
             return "";
         }
 
-        // Nothing reads from it, so it accepts no data.
+        // Nothing reads from the beacon's socket, so make it accept no data.
         _ = Shutdown(socket, Receiving);
         return name;
     }

@@ -15,7 +15,7 @@ public sealed unsafe partial class SystemClock : IClock
     {
     }
 
-    /// <summary>The single instance.</summary>
+    /// <summary>The shared instance of the operating system's clocks.</summary>
     public static SystemClock Instance { get; } = new();
 
     /// <inheritdoc/>
@@ -36,7 +36,7 @@ public sealed unsafe partial class SystemClock : IClock
 
     private static long ReadBootTimeMs()
     {
-        // struct timespec: seconds and nanoseconds.
+        // The buffer has the layout of struct timespec: seconds and nanoseconds.
         var time = stackalloc long[2];
         return GetClock(BootTime, time) == 0 ? (time[0] * 1_000) + (time[1] / 1_000_000) : -1;
     }

@@ -11,7 +11,7 @@ public sealed class SystemDisk : IDisk
     {
     }
 
-    /// <summary>The single instance.</summary>
+    /// <summary>The shared instance of the operating system's file system.</summary>
     public static SystemDisk Instance { get; } = new();
 
     /// <inheritdoc/>

@@ -5,14 +5,14 @@ namespace AkkaKv.Platform;
 /// <summary>The process that this code runs in.</summary>
 public sealed partial class SystemProcess : IProcess
 {
-    /// <summary>RLIMIT_NOFILE.</summary>
+    /// <summary>The resource number of RLIMIT_NOFILE, the limit on open files.</summary>
     private const int OpenFiles = 7;
 
     private SystemProcess()
     {
     }
 
-    /// <summary>The single instance.</summary>
+    /// <summary>The shared instance that describes the running process.</summary>
     public static SystemProcess Instance { get; } = new();
 
     /// <inheritdoc/>

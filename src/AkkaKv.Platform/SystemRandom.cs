@@ -9,7 +9,7 @@ public sealed class SystemRandom : IRandomSource
     {
     }
 
-    /// <summary>The single instance.</summary>
+    /// <summary>The shared instance of the operating system's random source.</summary>
     public static SystemRandom Instance { get; } = new();
 
     /// <inheritdoc/>

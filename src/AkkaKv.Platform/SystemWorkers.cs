@@ -14,7 +14,7 @@ public sealed class SystemWorkers : IWorkers
     {
     }
 
-    /// <summary>The single instance.</summary>
+    /// <summary>The shared instance that runs work on .NET's threads and timers.</summary>
     public static SystemWorkers Instance { get; } = new();
 
     /// <inheritdoc/>
@@ -84,7 +84,7 @@ public sealed class SystemWorkers : IWorkers
 
     private sealed class DelayedWork : IDisposable
     {
-        /// <summary>A timer fires up to a tick of the kernel late, 4 ms on most systems. For a shorter delay than this a thread of the pool sleeps.</summary>
+        /// <summary>Delays shorter than this make a pool thread sleep instead of using a timer, which fires up to a kernel tick late (4 ms on most systems).</summary>
         private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(2);
 
         private readonly Action _work;

@@ -85,7 +85,7 @@ public static partial class UnixFiles
         }
     }
 
-    /// <summary>Returns errno, or 0.</summary>
+    /// <summary>Fsyncs a file descriptor. Returns errno, or 0 on success.</summary>
     private static int SyncDescriptor(int descriptor)
     {
         // On macOS, fsync leaves the data in the drive's cache. Some file systems there support nothing better.

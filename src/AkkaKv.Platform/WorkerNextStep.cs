@@ -2,15 +2,15 @@ namespace AkkaKv.Platform;
 
 /// <summary>When an <see cref="IWorker"/> runs the next step of its job.</summary>
 /// <param name="WaitMs">The longest wait for <see cref="IWorker.Wake"/>: 0 for none, or <see cref="Timeout.Infinite"/>.</param>
-/// <param name="HasEnded">Whether the job is over.</param>
+/// <param name="HasEnded">Whether the worker's job is over.</param>
 public readonly record struct WorkerNextStep(int WaitMs, bool HasEnded = false)
 {
-    /// <summary>Without a wait.</summary>
+    /// <summary>The worker runs its next step without waiting.</summary>
     public static WorkerNextStep Now => new(0);
 
-    /// <summary>When the worker is woken.</summary>
+    /// <summary>The worker runs its next step when it is woken.</summary>
     public static WorkerNextStep WhenWoken => new(Timeout.Infinite);
 
-    /// <summary>The job is over, and its thread ends.</summary>
+    /// <summary>The worker's job is over, and its thread ends.</summary>
     public static WorkerNextStep Never => new(0, HasEnded: true);
 }

@@ -14,7 +14,7 @@ internal sealed class CertificateExpiry(TlsContext tls, ILog log)
 
     private readonly Dictionary<string, (DateTimeOffset ExpiresAt, DateTimeOffset RepeatAt)> _warned = [];
 
-    /// <summary>The certificate of each kind that expires first. Safe from any thread.</summary>
+    /// <summary>Reports, for each kind of certificate, the certificate that expires first. Safe from any thread.</summary>
     public IReadOnlyList<CertificateReport> Describe(DateTimeOffset now)
     {
         var (server, client, authority) = tls.FirstToExpire;
@@ -22,7 +22,7 @@ internal sealed class CertificateExpiry(TlsContext tls, ILog log)
         return [.. reports.OfType<CertificateReport>()];
     }
 
-    /// <summary>Logs the expiry warnings that are due.</summary>
+    /// <summary>Logs the certificate expiry warnings that are due.</summary>
     public void Warn(DateTimeOffset now)
     {
         foreach (var certificate in Describe(now).Where(certificate => certificate.ExpiresSoon))

@@ -10,10 +10,10 @@ namespace AkkaKv.Node.Certificates;
 /// Reloads a <see cref="TlsContext"/> when its files change, all files or none, and checks the certificates for expiry. Safe from any thread.
 /// </summary>
 /// <param name="tls">The certificates in use.</param>
-/// <param name="passwords">The files of the keys' passwords.</param>
-/// <param name="watcher">Polls the files.</param>
+/// <param name="passwords">The files that hold the passwords of the private keys.</param>
+/// <param name="watcher">Polls the certificate files for changes.</param>
 /// <param name="machine">The clock, the disk and timers.</param>
-/// <param name="log">Gets a line for each reload and each new problem.</param>
+/// <param name="log">The log, which gets a line for each certificate reload and each new problem.</param>
 public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile> passwords, FileWatcher watcher, Machine machine, ILog log) : IDisposable
 {
     private static readonly TimeSpan ExpiryCheckInterval = TimeSpan.FromSeconds(5);
@@ -27,7 +27,7 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
     /// <summary>The settings and CA directory listing that the watcher's latest read used. Only the watcher's thread accesses it.</summary>
     private (TlsSettings Settings, string[] Directory) _listed = (tls.Settings, []);
 
-    /// <summary>Starts watching the files, now or when CONFIG SET names the first one.</summary>
+    /// <summary>Starts watching the certificate files, now or when CONFIG SET names the first file.</summary>
     public void Start()
     {
         tls.SettingsChanged += Watch;

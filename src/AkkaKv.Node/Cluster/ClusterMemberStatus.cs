@@ -3,13 +3,13 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>The stages of membership, named as in Akka.Cluster. A subscriber may miss any of them but the last.</summary>
 internal enum ClusterMemberStatus
 {
-    /// <summary>The node has asked to join.</summary>
+    /// <summary>The node has asked to join the cluster.</summary>
     Joining,
 
-    /// <summary>The node is a member.</summary>
+    /// <summary>The node is a full member of the cluster.</summary>
     Up,
 
-    /// <summary>The node has asked to leave.</summary>
+    /// <summary>The node has asked to leave the cluster.</summary>
     Leaving,
 
     /// <summary>All members know that the node is leaving.</summary>

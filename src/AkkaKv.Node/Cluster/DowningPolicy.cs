@@ -14,7 +14,7 @@ internal sealed class DowningPolicy(long stableAfterMs)
 
     private Dictionary<string, long> _cutOffForMs = [];
 
-    /// <summary>Returns the members to remove now.</summary>
+    /// <summary>Returns the unreachable cluster members to remove now.</summary>
     /// <param name="members">All members that are not down or exiting, in the same order at every node.</param>
     /// <param name="elapsedMs">The time that this process has run since the last call.</param>
     public IReadOnlyList<string> SelectMembersToDown(IReadOnlyList<MemberView> members, long elapsedMs)

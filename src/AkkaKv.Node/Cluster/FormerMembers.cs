@@ -10,7 +10,7 @@ namespace AkkaKv.Node.Cluster;
 /// A file in a seed node's directory that lists the members it last knew. If all seed nodes are killed at once, they use these addresses to rejoin the cluster
 /// that kept running, instead of forming a second one.
 /// </summary>
-/// <param name="disk">The disk.</param>
+/// <param name="disk">The disk that holds the file of former members.</param>
 /// <param name="directory">The node's directory.</param>
 internal sealed class FormerMembers(IDisk disk, string directory)
 {
@@ -20,7 +20,7 @@ internal sealed class FormerMembers(IDisk disk, string directory)
     private readonly StateFile _file = new(disk, directory, "members");
     private string _written = "";
 
-    /// <summary>Reads the addresses. An unreadable file counts as empty, because it must not prevent a start.</summary>
+    /// <summary>Reads the former members' addresses. An unreadable file counts as empty, because it must not prevent a start.</summary>
     public IReadOnlyList<HostPort> Read()
     {
         try
@@ -35,10 +35,10 @@ internal sealed class FormerMembers(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Stores the addresses if they have changed.</summary>
+    /// <summary>Stores the cluster members' addresses if they have changed.</summary>
     /// <param name="members">The members that are up, without the seed nodes.</param>
     /// <exception cref="IOException">The disk is full or broken.</exception>
-    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission to write the file of former members is denied.</exception>
     public void Write(IEnumerable<HostPort> members)
     {
         string text = string.Concat(members.Take(CountMax).Select(member => $"{member}\n"));

@@ -3,7 +3,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>How a core reaches the actors of other nodes. A node is identified by the address of its cluster port.</summary>
+/// <summary>Lets a node's state machines reach the actors of other nodes. A node is identified by the address of its cluster port.</summary>
 internal interface IClusterLinks
 {
     /// <summary>This node's cluster address.</summary>
@@ -12,7 +12,7 @@ internal interface IClusterLinks
     /// <summary>The configured seed nodes, which may include this one.</summary>
     IEnumerable<HostPort> Seeds { get; }
 
-    /// <summary>The other members that have a role now.</summary>
+    /// <summary>Lists the other cluster members that currently have the given role.</summary>
     IEnumerable<HostPort> OthersWith(string role);
 
     /// <summary>The mailbox of a node's actor, named by one of the <see cref="ActorNames"/>. Messages to it may be lost.</summary>

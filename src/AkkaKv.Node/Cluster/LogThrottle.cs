@@ -3,7 +3,7 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>Limits each recurring log line to once a minute.</summary>
 internal sealed class LogThrottle
 {
-    /// <summary>How long a repeated line is suppressed.</summary>
+    /// <summary>How long a repeated log line is suppressed.</summary>
     public const long SilenceMs = 60_000;
 
     /// <summary>
@@ -14,9 +14,9 @@ internal sealed class LogThrottle
     private readonly Lock _gate = new();
     private readonly Dictionary<string, long> _saidAt = [];
 
-    /// <summary>Whether the line should be logged now. If so, records it as logged.</summary>
-    /// <param name="line">The line without its variable parts.</param>
-    /// <param name="now">Monotonic milliseconds.</param>
+    /// <summary>Whether a recurring log line should be logged now. If so, records the line as logged.</summary>
+    /// <param name="line">The log line without its variable parts.</param>
+    /// <param name="now">The current monotonic time in milliseconds.</param>
     public bool IsDue(string line, long now)
     {
         lock (_gate)

@@ -35,10 +35,7 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>A data node's record of the slot map; null from other roles and from earlier versions.</summary>
     public DataNodeEvidence? Witness { get; init; }
 
-    /// <summary>
-    /// Set by a data node that has just started, to request <see cref="SettingsUpdate"/> from another. It is a field rather than a message because earlier
-    /// versions ignore unknown fields.
-    /// </summary>
+    /// <summary>Set by a data node that has just started, to request <see cref="SettingsUpdate"/> from another data node. The request is a field rather than a message because earlier versions ignore unknown fields.</summary>
     public bool AsksForSettings { get; init; }
 
     /// <summary>The node's <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
@@ -62,7 +59,7 @@ public sealed record SlotMapResponse(SlotMap Map) : NodeMessage;
 
 /// <summary>A sentinel's update about the shards. Sent to all nodes after a change, and to any node whose view differs.</summary>
 /// <param name="Map">The slot map; null if it is unchanged.</param>
-/// <param name="Shards">The shards that have changed, or all.</param>
+/// <param name="Shards">The shards that have changed, or all shards.</param>
 public sealed record ShardsUpdate(SlotMap? Map, IReadOnlyList<Shard> Shards) : SentinelNotice
 {
     /// <summary>Whether the message lists all shards, not only the changed ones.</summary>
@@ -70,22 +67,22 @@ public sealed record ShardsUpdate(SlotMap? Map, IReadOnlyList<Shard> Shards) : S
 }
 
 /// <summary>A sentinel assigns an unassigned data node to a shard, or releases a node whose shard no longer has slots.</summary>
-/// <param name="ShardName">The shard; empty if the node is released.</param>
+/// <param name="ShardName">The name of the assigned shard; empty if the node is released.</param>
 /// <param name="Nodes">
 /// The shard's nodes, its master first. With an empty name: none, or the nodes that stay when a replica leaves a shard without a quorum.
 /// </param>
 public sealed record ShardAssignmentNotice(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelNotice;
 
 /// <summary>A sentinel sends a master the new member list of its quorum.</summary>
-/// <param name="ShardName">The master's shard.</param>
-/// <param name="Nodes">The members, as a space-separated list of <c>host:port</c>.</param>
+/// <param name="ShardName">The name of the receiving master's shard.</param>
+/// <param name="Nodes">The quorum members, as a space-separated list of <c>host:port</c>.</param>
 public sealed record QuorumNodesUpdate(string ShardName, string Nodes) : NodeMessage;
 
 /// <summary>A data node that is shutting down repeatedly asks the sentinels whether its shard can do without it.</summary>
 /// <param name="Host">The address that the node announces.</param>
 /// <param name="Port">The port that the node announces.</param>
-/// <param name="ShardName">The node's shard.</param>
-/// <param name="WaitedMs">How long the node has been asking.</param>
+/// <param name="ShardName">The name of the stopping node's shard.</param>
+/// <param name="WaitedMs">How long the node has been asking for permission to stop, in milliseconds.</param>
 public sealed record LeavePermissionRequest(string Host, int Port, string ShardName, long WaitedMs) : NodeMessage;
 
 /// <summary>A sentinel's answer to <see cref="LeavePermissionRequest"/>.</summary>
@@ -93,12 +90,12 @@ public sealed record LeavePermissionRequest(string Host, int Port, string ShardN
 public sealed record LeavePermissionResponse(LeaveVerdict Verdict) : NodeMessage;
 
 /// <summary>A data node asks a sentinel to change the slot map. It repeats the request until it receives a newer map, from any sentinel.</summary>
-/// <param name="Change">The change.</param>
+/// <param name="Change">The requested change to the slot map.</param>
 /// <param name="Attempt">The number of the attempt, so that each retry goes to a different sentinel.</param>
 public sealed record SlotChangeRequest(SlotChange Change, int Attempt) : NodeMessage;
 
 /// <summary>A master's load report, sent to the sentinels every few seconds.</summary>
-/// <param name="Load">The load of its shard.</param>
+/// <param name="Load">The load of the reporting master's shard.</param>
 public sealed record ShardLoadReport(ShardLoad Load) : NodeMessage;
 
 /// <summary>A sentinel asks a shard's master to move some of its slots to another shard, to even out the load.</summary>
@@ -107,12 +104,10 @@ public sealed record ShardLoadReport(ShardLoad Load) : NodeMessage;
 public sealed record RebalanceRequest(RebalanceMove Share, long Version) : NodeMessage;
 
 /// <summary>A PUBLISH message, forwarded to subscribers on other nodes.</summary>
-/// <param name="Channel">The channel.</param>
-/// <param name="Payload">The message.</param>
+/// <param name="Channel">The pub/sub channel that the message was published to.</param>
+/// <param name="Payload">The content of the published message.</param>
 /// <param name="ShardName">The shard where the message was published.</param>
-/// <param name="AtReplica">
-/// Whether it was published on a replica. A message published on a master reaches that shard's replicas through the replication stream.
-/// </param>
+/// <param name="AtReplica">Whether the message was published on a replica. A message published on a master reaches that shard's replicas through the replication stream.</param>
 public sealed record MessagePublished(byte[] Channel, byte[] Payload, string ShardName, bool AtReplica) : NodeMessage;
 
 /// <summary>A data node's state, pushed to the sentinels whenever it changes, and once a second.</summary>
@@ -120,11 +115,11 @@ public sealed record MessagePublished(byte[] Channel, byte[] Payload, string Sha
 /// <param name="Port">The port that the node announces.</param>
 /// <param name="RunId">The node's run id.</param>
 /// <param name="IsMaster">Whether the node is a master.</param>
-/// <param name="MasterHost">A replica's master; empty for a master.</param>
-/// <param name="MasterPort">A replica's master's port; 0 for a master.</param>
+/// <param name="MasterHost">The host of a replica's master; empty if the node is a master.</param>
+/// <param name="MasterPort">The port of a replica's master; 0 if the node is a master.</param>
 /// <param name="LinkUp">Whether the replica is connected to its master and has finished the initial synchronisation.</param>
 /// <param name="Offset">The node's replication offset.</param>
-/// <param name="Priority">replica-priority; 0 is never promoted.</param>
+/// <param name="Priority">The node's replica-priority setting; a replica with priority 0 is never promoted.</param>
 public sealed record DataNodeStatus(
     string Host, int Port, string RunId, bool IsMaster, string MasterHost, int MasterPort, bool LinkUp, long Offset, int Priority) : NodeMessage
 {
@@ -150,7 +145,7 @@ public sealed record DataNodeStatus(
 /// <param name="Host">The address that the node announces.</param>
 /// <param name="Port">The port that the node announces.</param>
 /// <param name="RunId">The node's run id.</param>
-/// <param name="ForMs">How long its clients have waited, milliseconds.</param>
+/// <param name="ForMs">How long the busy node's clients have waited, in milliseconds.</param>
 public sealed record KeyspaceBusyNotice(string Host, int Port, string RunId, long ForMs) : NodeMessage;
 
 /// <summary>A sentinel's notice that the master is about to hand over its role. Routers hold back the requests that they have not sent yet.</summary>
@@ -176,7 +171,7 @@ public sealed record SentinelViewRequest : NodeMessage
 public sealed record SentinelView(string Json) : NodeMessage;
 
 /// <summary>Asks a seed node whether the asking node is in its cluster; see <see cref="SeedWatch"/>.</summary>
-/// <param name="Uid">The asking node's incarnation.</param>
+/// <param name="Uid">The Akka.Cluster uid of the asking node's current process.</param>
 public sealed record MembershipRequest(int Uid) : NodeMessage
 {
     /// <summary>Whether the receiver is not a member of the sender's cluster.</summary>
@@ -184,13 +179,13 @@ public sealed record MembershipRequest(int Uid) : NodeMessage
 }
 
 /// <summary>A seed node's answer that the requesting node is not a member of its cluster.</summary>
-/// <param name="MemberCount">How many nodes that cluster has.</param>
+/// <param name="MemberCount">The number of nodes in the seed node's cluster.</param>
 public sealed record OtherClusterNotice(int MemberCount) : NodeMessage
 {
     /// <summary>The rank of the seed node's cluster, which decides which cluster joins the other; null from earlier versions.</summary>
     public ClusterRank? Rank { get; init; }
 
-    /// <summary>The answering node's incarnation; sent together with <see cref="Rank"/>.</summary>
+    /// <summary>The answering node's Akka.Cluster uid; sent together with <see cref="Rank"/>.</summary>
     public int Uid { get; init; }
 }
 
@@ -198,5 +193,5 @@ public sealed record OtherClusterNotice(int MemberCount) : NodeMessage
 /// Reports members that gossip marks as unreachable but that still exchange gossip with the sender. Earlier versions drop this message; see
 /// <see cref="DowningActor"/>.
 /// </summary>
-/// <param name="Uids">The incarnations of those members.</param>
+/// <param name="Uids">The Akka.Cluster uids of the members that still exchange gossip with the sender.</param>
 public sealed record MembersReached(IReadOnlyList<int> Uids) : NodeMessage;

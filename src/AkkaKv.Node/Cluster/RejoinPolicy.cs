@@ -3,19 +3,19 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>Decides whether a node leaves its cluster and rejoins, when another node answers that it is not a member of that node's cluster.</summary>
 internal static class RejoinPolicy
 {
-    /// <summary>Consecutive answers (one per second) needed before a node acts, because news of its join may still be spreading.</summary>
+    /// <summary>How many consecutive "not a member" answers (one per second) a node needs before it rejoins, because news of its join may still be spreading.</summary>
     private const int AnswersMin = 3;
 
-    /// <summary>Consecutive answers needed when the other node may be the one that is about to rejoin.</summary>
+    /// <summary>How many consecutive "not a member" answers a node needs before it rejoins, when the other node may be about to rejoin instead.</summary>
     private const int AnswersInDoubt = 10;
 
-    /// <summary>Answers needed while this node's join may not have reached every member. Gossip is slow on a busy machine.</summary>
+    /// <summary>How many "not a member" answers a node needs while its own join may not have reached every member. Gossip is slow on a busy machine.</summary>
     private const int AnswersWhileJoining = 30;
 
     /// <summary>
     /// Whether this node was removed, given that a node it sees as a member does not see it as one. That node may simply not have seen the join yet.
     /// </summary>
-    /// <param name="answers">The number of consecutive answers from the other node.</param>
+    /// <param name="answers">The number of consecutive "not a member" answers from the other node.</param>
     /// <param name="isUp">Whether every member has seen this node join.</param>
     public static bool WasRemoved(int answers, bool isUp) => answers >= (isUp ? AnswersMin : AnswersWhileJoining);
 
@@ -28,9 +28,9 @@ internal static class RejoinPolicy
     public static bool AcceptsRemoval(ClusterRank own, ClusterRank other) => 2 * other.SentinelCount >= own.SentinelCount;
 
     /// <summary>Whether this node joins the other cluster, when there are two clusters and neither node is a member of the other's.</summary>
-    /// <param name="answers">The number of consecutive answers from the other node.</param>
-    /// <param name="own">This node's cluster.</param>
-    /// <param name="other">The other node's answer.</param>
+    /// <param name="answers">The number of consecutive "not a member" answers from the other node.</param>
+    /// <param name="own">The rank of this node's cluster.</param>
+    /// <param name="other">The other node's answer, which describes the other cluster.</param>
     public static bool JoinsOtherCluster(int answers, ClusterRank own, OtherClusterNotice other)
     {
         // A node of an earlier version sends no rank, and joins another cluster only when it is alone.

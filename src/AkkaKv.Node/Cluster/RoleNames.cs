@@ -3,12 +3,12 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>The role names used in cluster membership; the same as in HOCON.</summary>
 public static class RoleNames
 {
-    /// <summary>Holds the data: master or replica.</summary>
+    /// <summary>The role of a node that holds data, as master or replica.</summary>
     public const string Data = "data";
 
-    /// <summary>Watches masters and fails over.</summary>
+    /// <summary>The role of a node that watches masters and runs failovers.</summary>
     public const string Sentinel = "sentinel";
 
-    /// <summary>Routes clients to the master.</summary>
+    /// <summary>The role of a node that routes client requests to the master.</summary>
     public const string Gateway = "gateway";
 }

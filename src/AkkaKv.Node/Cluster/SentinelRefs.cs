@@ -15,7 +15,7 @@ internal sealed class SentinelRefs(IClusterLinks links)
     /// <summary>The mailboxes of all sentinels.</summary>
     public IEnumerable<IMailbox> All => _sentinels.Values;
 
-    /// <summary>A member's status has changed. Returns true if it is a sentinel that was not known.</summary>
+    /// <summary>Records a cluster member's new status. Returns true if the member is a sentinel that was not known before.</summary>
     public bool Observe(HostPort node, IReadOnlyList<string> roles, ClusterMemberStatus status)
     {
         if (status is ClusterMemberStatus.Removed or ClusterMemberStatus.Exiting or ClusterMemberStatus.Leaving)

@@ -9,9 +9,7 @@ internal static class SlotMapLayout
     /// <summary>The most replicas per shard that a message may list.</summary>
     public const int ReplicasMax = 1000;
 
-    /// <summary>
-    /// Writes a map; null is written as version 0. A negated map version means that moves follow; a negated span version means that the span was handed over.
-    /// </summary>
+    /// <summary>Writes a slot map; null is written as version 0. A negated map version means that moves follow; a negated span version means that the span was handed over.</summary>
     public static void Write(BinaryWriter writer, SlotMap? map)
     {
         writer.Write(map is { Moves.Count: > 0 } ? -map.Version : map?.Version ?? 0);
@@ -45,7 +43,7 @@ internal static class SlotMapLayout
         }
     }
 
-    /// <summary>Reads what <see cref="Write(BinaryWriter, SlotMap?)"/> wrote.</summary>
+    /// <summary>Reads a slot map written by <see cref="Write(BinaryWriter, SlotMap?)"/>.</summary>
     public static SlotMap? Read(BinaryReader reader)
     {
         var version = reader.ReadInt64();
@@ -86,7 +84,7 @@ internal static class SlotMapLayout
         }
     }
 
-    /// <summary>Writes a change of the map.</summary>
+    /// <summary>Serialises a change to the slot map.</summary>
     public static void Write(BinaryWriter writer, SlotChange change)
     {
         writer.Write(change.Version);
@@ -94,7 +92,7 @@ internal static class SlotMapLayout
         Write(writer, change.Move);
     }
 
-    /// <summary>Reads what <see cref="Write(BinaryWriter, SlotChange)"/> wrote.</summary>
+    /// <summary>Reads a slot map change written by <see cref="Write(BinaryWriter, SlotChange)"/>.</summary>
     public static SlotChange ReadChange(BinaryReader reader)
     {
         var (version, kind) = (reader.ReadInt64(), (SlotChangeKind)reader.ReadByte());
@@ -106,7 +104,7 @@ internal static class SlotMapLayout
         return new SlotChange(version, kind, ReadMove(reader));
     }
 
-    /// <summary>Writes a shard.</summary>
+    /// <summary>Serialises a shard's description.</summary>
     public static void Write(BinaryWriter writer, Shard shard)
     {
         writer.Write(shard.Name);
@@ -119,7 +117,7 @@ internal static class SlotMapLayout
         }
     }
 
-    /// <summary>Reads what <see cref="Write(BinaryWriter, Shard)"/> wrote.</summary>
+    /// <summary>Reads a shard's description written by <see cref="Write(BinaryWriter, Shard)"/>.</summary>
     public static Shard ReadShard(BinaryReader reader)
     {
         var (name, epoch, master) = (reader.ReadString(), reader.ReadInt64(), ReadNode(reader));

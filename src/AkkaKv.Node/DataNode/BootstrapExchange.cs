@@ -14,10 +14,10 @@ namespace AkkaKv.Node.DataNode;
 /// Exchanges bootstrap state between the nodes of a manually created cluster. It uses CLUSTER GATHER on the client ports, because the nodes have no other
 /// connection until the cluster starts.
 /// </summary>
-/// <param name="machine">The node's machine.</param>
+/// <param name="machine">The node's clock, disk and network.</param>
 /// <param name="cluster">The node's current cluster state.</param>
 /// <param name="replication">Provides the TLS context and credentials for outgoing connections.</param>
-/// <param name="shell">Receives the answers, and restarts the node as a cluster member.</param>
+/// <param name="shell">The data node's host, which receives other nodes' answers and restarts the node as a cluster member.</param>
 /// <param name="log">The keyspace's log.</param>
 internal sealed class BootstrapExchange(Machine machine, ClusterState cluster, ReplicationController replication, IDataNodeHost shell, ILog log)
 {
@@ -31,7 +31,7 @@ internal sealed class BootstrapExchange(Machine machine, ClusterState cluster, R
     private readonly HashSet<ShardNode> _failed = [];
     private long _foundedAt;
 
-    /// <summary>Advances the bootstrap; called periodically.</summary>
+    /// <summary>Advances the cluster bootstrap; called periodically.</summary>
     public void Cron(long nowMs)
     {
         if (cluster.Bootstrap is not { } gathering)
@@ -79,7 +79,7 @@ internal sealed class BootstrapExchange(Machine machine, ClusterState cluster, R
         RespCall.Start(machine.Network, machine.Workers, request, outcome => shell.Keyspace.Post(new BootstrapResponse(this, other, outcome.Answer)));
     }
 
-    /// <summary>Handles another node's answer; null if the call failed.</summary>
+    /// <summary>Handles another node's answer to a bootstrap request; the answer is null if the call failed.</summary>
     public void OnAnswer(ShardNode other, RespValue? answer, long nowMs)
     {
         _asked.Remove(other);

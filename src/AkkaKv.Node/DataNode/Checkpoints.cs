@@ -15,7 +15,7 @@ namespace AkkaKv.Node.DataNode;
 /// <remarks>A hold delays replies in the <see cref="CommitGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.</remarks>
 internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine, ReplicationController replication, CommitGate gate) : ICheckpoints
 {
-    /// <summary>A long timer can fire this late, so the end of a hold is timed in steps of one millisecond.</summary>
+    /// <summary>How late a long timer can fire. Within this margin, the end of a checkpoint hold is timed in steps of one millisecond.</summary>
     private const long TimerSlackMs = 4;
 
     private readonly Dictionary<long, OpenMark> _marks = [];
@@ -71,7 +71,7 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
             return;
         }
 
-        // A slot that moved away since the mark may have been written on a shard that was not held.
+        // A slot that moved away since the checkpoint mark may have been written on a shard whose replies were not held.
         session.Reply.Integer(hasLasted && mark.Slots == ListServedSlots() ? 1 : 0);
         (session.Host as ClientConnection)?.NextReply = ReplyWait.AsWrite;
     }
@@ -115,7 +115,7 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
         }
     }
 
-    /// <summary>A slot that is changing its owner is left out: another master may be serving it.</summary>
+    /// <summary>Lists the slots that this master serves. A slot that is changing its owner is left out: another master may be serving it.</summary>
     private string ListServedSlots()
     {
         if (engine.Cluster is not { View.Map: { } map } cluster)

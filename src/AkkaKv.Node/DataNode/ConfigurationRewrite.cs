@@ -38,7 +38,7 @@ internal sealed class ConfigurationRewrite
         }
     }
 
-    /// <summary>Writes the file. Returns an error's text, or null.</summary>
+    /// <summary>Saves the changed settings to the configuration file. Returns an error text, or null.</summary>
     public string? Rewrite() => _settings.ConfigFile switch
     {
         null => RewriteSettings(),

@@ -50,7 +50,7 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
     /// <summary>Calls back when loading ends: with null on success, otherwise with the error.</summary>
     public void AwaitData(Action<Exception?> loaded) => _parts.Startup.Await(loaded);
 
-    /// <summary>Handles a message in a turn of its own. Returns false if it is of no known type.</summary>
+    /// <summary>Handles a message in a separate keyspace turn. Returns false if the message's type is unknown.</summary>
     /// <remarks>
     /// A bug must not restart the actor, which would lose all data. The exception is logged, the client that triggered it is disconnected, and the node
     /// continues.
@@ -99,7 +99,7 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
         return isKnown;
     }
 
-    /// <summary>Closes the files and frees the data.</summary>
+    /// <summary>Closes the node's files and frees its data.</summary>
     public void Dispose() => _parts.Dispose();
 
     private bool Perform(object message)
@@ -119,7 +119,7 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
                 _engine.Housekeeping.ContinueWork(_turn.NowMs);
                 break;
             case CheckFence:
-                // Nothing to do: every turn begins by checking the fence.
+                // Nothing to do: every turn begins by checking the write lease.
                 break;
             case MasterNotice heard:
                 _parts.Role.OnMasterHeard(heard);
@@ -179,7 +179,7 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
         var isNewMap = view.Map is { } map && map.Version > (_engine.Cluster?.View.Map?.Version ?? 0);
         if (isNewMap && _fence is not null)
         {
-            // The fence must have the new map version before the requests that waited for it resume.
+            // The write fence must have the new slot map version before the requests that waited for that version resume.
             _fence.SlotMapKnown = view.Map!.Version;
             _context.Shell.Keyspace.Post(CheckFence.Instance);
         }

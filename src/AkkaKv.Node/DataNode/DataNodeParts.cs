@@ -12,15 +12,12 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>Builds the parts of a data node and connects them.</summary>
-/// <remarks>
-/// The engine calls replication, saving and <see cref="ServerControl"/>, and those three call the engine. They are built first, and reach the later parts
-/// through this object, but never from their constructors.
-/// </remarks>
+/// <remarks>The engine calls replication, saving and <see cref="ServerControl"/>, and those three call the engine. They are built first, and reach the later parts through <see cref="DataNodeParts"/>, but never from their constructors.</remarks>
 internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDisposable
 {
     private readonly IDisk _disk;
 
-    /// <summary>Builds the parts, without touching the data files or the network.</summary>
+    /// <summary>Builds the data node's parts, without touching the data files or the network.</summary>
     public DataNodeParts(DataNodeContext context, DataNodeSetup setup)
     {
         var (settings, machine, log) = (context.Settings, context.Machine, context.Log);
@@ -66,10 +63,10 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
 
     public WriteStreams Streams { get; }
 
-    /// <summary>Null in a node without shards.</summary>
+    /// <summary>Moves slots to other shards; null in a node without shards.</summary>
     public SlotMover? Mover { get; }
 
-    /// <summary>Null in a node without shards.</summary>
+    /// <summary>Exchanges the state that bootstraps a manually created cluster; null in a node without shards.</summary>
     public BootstrapExchange? Bootstrap { get; }
 
     public KeyspaceTurn Turn { get; }
@@ -110,7 +107,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
 
     void IReplicationListener.DataAdopted() => Aof.DataReplaced();
 
-    /// <summary>Closes the files and frees the data.</summary>
+    /// <summary>Closes the node's files and frees its data.</summary>
     public void Dispose()
     {
         Passwords.Dispose();

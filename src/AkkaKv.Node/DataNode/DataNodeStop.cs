@@ -24,7 +24,7 @@ internal sealed class DataNodeStop(
 
     private bool IsMasterOfSlots => !engine.Replication.IsReplica && engine.Cluster is { } cluster && cluster.View.HasOrAwaitsSlots(cluster.ShardName);
 
-    /// <summary>SHUTDOWN. Returns an error's text, or null if the node ends; <see cref="Prepare"/> then follows.</summary>
+    /// <summary>Implements SHUTDOWN. Returns an error text, or null if the node will stop; <see cref="Prepare"/> then follows.</summary>
     public string? Shutdown(ShutdownOptions options)
     {
         if (options.Abort)
@@ -73,7 +73,7 @@ internal sealed class DataNodeStop(
             return true;
         }
 
-        // The loader must be done with the directory before the next node uses it.
+        // The startup loader must finish with the data directory before a restarted node uses the directory.
         if (startup.Facts is not null)
         {
             startup.Abandon();
@@ -95,7 +95,7 @@ internal sealed class DataNodeStop(
             return "its shutdown is configured as 'safe' and no other node has taken over its slots";
         }
 
-        // A second request means that the operator does not want to wait.
+        // A second stop request means that the operator does not want to wait.
         if (signal is { Now: true } || (request.IsForced && _replicasDeadline is not null))
         {
             _replicasDeadline = 0;

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.DataNode;
 /// <summary>Builds the engine's initial settings for a data node.</summary>
 public static class EngineConfiguration
 {
-    /// <summary>The configured values, and those that follow from other settings.</summary>
+    /// <summary>Builds the engine's settings from the configured values and the values derived from them.</summary>
     public static ServerSettings Of(NodeSettings settings)
     {
         var gateway = settings.Gateway;

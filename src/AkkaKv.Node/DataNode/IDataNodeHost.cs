@@ -9,10 +9,10 @@ internal interface IDataNodeHost
     /// <summary>The data node's own mailbox.</summary>
     IMailbox Keyspace { get; }
 
-    /// <summary>Passes messages on to the sentinels and to other nodes.</summary>
+    /// <summary>The mailbox of the actor that passes messages on to the sentinels and to other nodes.</summary>
     IMailbox Announcer { get; }
 
-    /// <summary>Changes the shard that this node belongs to.</summary>
+    /// <summary>The mailbox of the actor that changes this node's shard assignment.</summary>
     IMailbox Placement { get; }
 
     /// <summary>The sender of the current message.</summary>

@@ -5,6 +5,6 @@ namespace AkkaKv.Node.DataNode;
 /// </summary>
 internal interface IKeyspaceWork
 {
-    /// <summary>Does the work; nothing else touches the keyspace meanwhile.</summary>
+    /// <summary>Runs the work item with exclusive access to the keyspace.</summary>
     void Execute(KeyspaceTurn turn);
 }

@@ -9,7 +9,7 @@ namespace AkkaKv.Node.DataNode;
 /// <summary>Builds a data node's initial cluster state.</summary>
 internal static class InitialClusterState
 {
-    /// <summary>Creates the state from the settings.</summary>
+    /// <summary>Creates a data node's initial cluster state from its settings.</summary>
     public static ClusterState Of(NodeSettings settings, long nowMs)
     {
         var gateway = settings.Gateway;

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.DataNode;
 /// </summary>
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>Checks without a new turn before a probe is sent. By default the cron runs once for every two checks.</summary>
+    /// <summary>How many checks may find no new keyspace turn before a probe is sent. By default the cron runs once for every two checks.</summary>
     private const int QuietChecksMax = 2;
 
     private KeyspaceTurn? _turn;
@@ -25,7 +25,7 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     public bool IsIdle { get; private set; }
 
     /// <summary>How long the pending probe has waited, in milliseconds. Returns 0 if it was answered, and then sends the next one if needed.</summary>
-    /// <param name="now">Monotonic milliseconds.</param>
+    /// <param name="now">The current monotonic time in milliseconds.</param>
     /// <param name="lateMs">How long this check was postponed because the keyspace was idle. The start of a wait is backdated by that time.</param>
     public long Check(long now, long lateMs)
     {
@@ -56,7 +56,7 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
         _askedAt = isBetweenTurns ? _progressAt : now - lateMs;
         _isWaiting = true;
 
-        // Post from another thread: the keyspace would run inline on this one, including all messages that arrive meanwhile.
+        // Post the probe from another thread: the keyspace would run inline on this thread, including all messages that arrive meanwhile.
         workers.Run(this);
         return 0;
     }

@@ -19,7 +19,7 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
     private long _changesAtBegin;
     private long _positionAtBegin;
 
-    /// <summary>The engine over the node's data.</summary>
+    /// <summary>The command engine that operates on the node's data.</summary>
     public CommandEngine Engine { get; } = engine;
 
     /// <summary>Holds replies until their writes are durable.</summary>
@@ -31,13 +31,13 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
     /// <summary>Clients that exceed their soft output buffer limit.</summary>
     public LaggingClients Lagging { get; } = new();
 
-    /// <summary>The time of the turn, Unix milliseconds.</summary>
+    /// <summary>The time of the current keyspace turn, in Unix milliseconds.</summary>
     public long NowMs { get; private set; }
 
-    /// <summary>Whether a turn is running. Safe from any thread.</summary>
+    /// <summary>Whether a keyspace turn is running. Safe from any thread.</summary>
     public bool IsUnderWay { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    /// <summary>A turn begins.</summary>
+    /// <summary>Starts a keyspace turn.</summary>
     public void Begin()
     {
         IsUnderWay = true;

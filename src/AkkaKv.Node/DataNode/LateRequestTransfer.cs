@@ -10,10 +10,10 @@ namespace AkkaKv.Node.DataNode;
 /// <summary>Forwards a request that arrived after this node's handover to the current master; see <see cref="SuccessorForwarder"/>.</summary>
 internal static class LateRequestTransfer
 {
-    /// <summary>The successor may have to wait for its lease first.</summary>
+    /// <summary>The timeout for a forwarded request. It is long because the new master may have to wait for its lease first.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Starts the call; the answer is posted to <paramref name="keyspace"/>.</summary>
+    /// <summary>Starts forwarding a late request to the current master; the answer is posted to <paramref name="keyspace"/>.</summary>
     public static void Begin(Machine machine, SuccessorRequest late, UpstreamSettings master, Credentials credentials, TlsContext? tls, IMailbox keyspace)
     {
         var request = new RespRequest(new ConnectRequest(master.Host, master.Port, tls), late.Request, late.PrecedingReplyCount + 1, Timeout)
@@ -30,7 +30,7 @@ internal static class LateRequestTransfer
     }
 }
 
-/// <summary>The current master has answered a late request. The reply is empty if none came.</summary>
+/// <summary>Delivers the current master's reply to a request that was forwarded after a handover. The reply is empty if none came.</summary>
 internal sealed record LateRequestAnswered(SuccessorRequest Late, byte[] Reply, bool WasSent) : IKeyspaceWork
 {
     public void Execute(KeyspaceTurn turn) => turn.Engine.Events.EndLateRequest(Late, Reply, WasSent, turn.NowMs);

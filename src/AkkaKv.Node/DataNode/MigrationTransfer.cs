@@ -17,7 +17,7 @@ internal static class MigrationTransfer
     /// <summary>The longest reply to AUTH, SELECT or RESTORE that is read. A server's errors are shorter.</summary>
     private const int ReplyLengthMax = 4096;
 
-    /// <summary>Starts the call; the result is posted to <paramref name="keyspace"/>.</summary>
+    /// <summary>Starts sending MIGRATE's keys to the target server; the result is posted to <paramref name="keyspace"/>.</summary>
     public static void Begin(Machine machine, Migration migration, TrafficCounters traffic, IMailbox keyspace, TlsContext? tls)
     {
         var target = migration.Target;

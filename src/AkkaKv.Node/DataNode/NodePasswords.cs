@@ -126,7 +126,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
             return false;
         }
 
-        // Earlier releases saved users without this record.
+        // Earlier releases saved users without recording which password was configured.
         if (IsDefaultUserKept)
         {
             Saved();

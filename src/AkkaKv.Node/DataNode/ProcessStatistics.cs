@@ -16,10 +16,10 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
     private ProcessUsage _usage;
     private long _usageDueAt = long.MinValue;
 
-    /// <summary>The release of this program.</summary>
+    /// <summary>The server's release version.</summary>
     public static string ProductVersion { get; } = typeof(ProcessStatistics).Assembly.GetName().Version?.ToString(3) ?? "";
 
-    /// <summary>The facts that stay constant while the node runs.</summary>
+    /// <summary>The server facts for INFO that stay constant while the node runs.</summary>
     public ServerFacts Facts { get; } = new()
     {
         RunId = machine.Random.NextHex(40),
@@ -50,14 +50,14 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
             collections, pauses, traffic.Receives, traffic.Sends);
     }
 
-    /// <summary>The certificates in force.</summary>
+    /// <summary>Describes the TLS certificates in use, for INFO.</summary>
     public TlsFacts GetCertificates()
     {
         var (server, client, authority) = tls.Certificates;
         return new TlsFacts(Describe(server), Describe(client), Describe(authority));
     }
 
-    /// <summary>The serial number is written as by OpenSSL, without the zero byte that keeps it positive.</summary>
+    /// <summary>Describes a certificate. The serial number is written as by OpenSSL, without the zero byte that keeps it positive.</summary>
     private static CertificateFacts? Describe(X509Certificate2? certificate) => certificate is null ? null : new(
         certificate.SerialNumber is ['0', '0', _, ..] padded ? padded[2..] : certificate.SerialNumber,
         new DateTimeOffset(certificate.NotAfter.ToUniversalTime()).ToUnixTimeSeconds());

@@ -49,10 +49,10 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
         ShowLoading();
     }
 
-    /// <summary>A sentinel has named the master.</summary>
+    /// <summary>Handles a sentinel's notice that names the master.</summary>
     public void OnMasterHeard(MasterNotice heard)
     {
-        // Ignore the notice while loading; the sentinels repeat it.
+        // Ignore the master notice while loading; the sentinels repeat it.
         if (heard.IsSelf && replication.IsReplica && startup.Facts is not null)
         {
             return;

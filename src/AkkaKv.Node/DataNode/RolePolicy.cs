@@ -5,7 +5,7 @@ namespace AkkaKv.Node.DataNode;
 /// <summary>A data node's reaction to a sentinel's notice of the master.</summary>
 internal enum RoleDecision
 {
-    /// <summary>Do nothing: the role is correct, or the notice is stale or about another shard.</summary>
+    /// <summary>Keep the current role: it is correct, or the sentinel's notice is stale or concerns another shard.</summary>
     Stay,
 
     /// <summary>This node is confirmed as master, and may start serving.</summary>
@@ -44,12 +44,12 @@ internal sealed class RolePolicy(string masterName, bool startsAsMaster, long de
     /// delayed notice of the previous master as new, and follow the master that it has just replaced.
     /// </summary>
     /// <param name="host">The host of the node's previous master.</param>
-    /// <param name="port">That master's port.</param>
+    /// <param name="port">The port of the node's previous master.</param>
     public void Promoted(string host, int port) => _promotedFrom = (host, port);
 
     /// <summary>Handles a sentinel's notice of the master.</summary>
-    /// <param name="change">The notice.</param>
-    /// <param name="isSelf">Whether the notice names this node.</param>
+    /// <param name="change">The sentinel's notice that names the current master.</param>
+    /// <param name="isSelf">Whether the sentinel's notice names this node as the master.</param>
     /// <param name="isReplica">Whether this node is a replica now.</param>
     public RoleDecision OnMasterNotice(MasterChanged change, bool isSelf, bool isReplica)
     {

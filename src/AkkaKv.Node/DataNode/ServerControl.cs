@@ -18,13 +18,13 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>The engine's interface to the data node. Each call is delegated to the responsible part.</summary>
-/// <param name="context">The node.</param>
+/// <param name="context">The data node's shared settings and services.</param>
 /// <param name="persistence">Saves snapshots.</param>
 /// <param name="aof">The append-only file.</param>
 /// <param name="replication">Provides the credentials and TLS context for calls to other nodes.</param>
 /// <param name="desk">Answers clients during a long script.</param>
-/// <param name="tls">The certificates.</param>
-/// <param name="parts">The parts that are built after the engine.</param>
+/// <param name="tls">The node's TLS certificates.</param>
+/// <param name="parts">The data node's parts that are built after the engine.</param>
 internal sealed class ServerControl(DataNodeContext context, NodePersistence persistence, NodeAof aof, ReplicationController replication,
     BusyScriptResponder desk, TlsContext tls, DataNodeParts parts)
     : IServerControl

@@ -53,7 +53,7 @@ internal sealed class SettingChanges(
     /// <summary>Called after one CONFIG SET has changed all its parameters. Returns an error text if the combination is invalid, or null.</summary>
     public string? EndChanges() => tls.Apply(InForce);
 
-    /// <summary>CONFIG REWRITE. Returns an error's text, or null.</summary>
+    /// <summary>Implements CONFIG REWRITE. Returns an error text, or null.</summary>
     public string? Rewrite() => _rewrite?.Rewrite();
 
     /// <summary>Starts the cron at the rate that <c>hz</c> gives.</summary>

@@ -21,7 +21,7 @@ internal sealed class StatusReports(DataNodeContext context, CommandEngine engin
     /// <summary><c>cluster-node-timeout</c>, if an operator has set it; else 0.</summary>
     public long NodeTimeoutMs { get; set; }
 
-    /// <summary>Sends a report if one is due.</summary>
+    /// <summary>Sends a status report to the sentinels if a report is due.</summary>
     public void Report()
     {
         if (!context.Settings.Cluster.Enabled)
@@ -47,7 +47,7 @@ internal sealed class StatusReports(DataNodeContext context, CommandEngine engin
         context.Shell.Announcer.Post(status);
     }
 
-    /// <summary>Runs at every cron, so it does not gather all that INFO shows.</summary>
+    /// <summary>Reads the node's status for the sentinels. This method runs at every cron, so it does not gather all that INFO shows.</summary>
     private DataNodeStatus ReadStatus()
     {
         var master = replication.Upstream;

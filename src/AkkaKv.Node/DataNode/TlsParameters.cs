@@ -13,7 +13,7 @@ internal sealed class TlsParameters(TlsContext tls)
 
     private bool _isTouched;
 
-    /// <summary>Notes that a parameter was set or rolled back, if it is a TLS parameter.</summary>
+    /// <summary>Records that CONFIG SET has set or rolled back a TLS parameter; ignores other parameters.</summary>
     public void Touch(ConfigParameter parameter) =>
         _isTouched |= parameter.Name.StartsWith(Prefix, StringComparison.Ordinal) && parameter != Setting.TlsReplication
             && parameter != Setting.TlsReloadSeconds;

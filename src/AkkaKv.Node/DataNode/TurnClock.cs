@@ -12,14 +12,14 @@ internal sealed class TurnClock(CommandEngine engine, IClock clock, IProcess pro
     private long _begunAt;
     private long _processorTime;
 
-    /// <summary>A turn begins; returns the clock's nanoseconds.</summary>
+    /// <summary>Starts timing a keyspace turn, and returns the clock's time in nanoseconds.</summary>
     public long Begin()
     {
         _processorTime = engine.Settings.LatencyMonitorThresholdMs > 0 ? process.ThreadProcessorNanoseconds : 0;
         return _begunAt = clock.Nanoseconds;
     }
 
-    /// <summary>Ends the turn. Must be called on the thread that began it.</summary>
+    /// <summary>Stops timing the keyspace turn. Must be called on the thread that began the turn.</summary>
     public void End()
     {
         var statistics = engine.Statistics;

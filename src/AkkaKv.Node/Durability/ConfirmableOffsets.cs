@@ -63,7 +63,7 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
         }
     }
 
-    /// <summary>The master has asked for a confirmation of this offset.</summary>
+    /// <summary>Records that the master has asked for a confirmation of the given replication offset.</summary>
     public void AckRequested(long offset)
     {
         if (Fsynced is not null)

@@ -8,10 +8,10 @@ namespace AkkaKv.Node.Durability;
 /// <summary>The members of the quorum that the configuration names. The master moves the actual members towards them step by step.</summary>
 internal sealed class DeclaredMembers(QuorumSettings settings)
 {
-    /// <summary>The members' addresses, as <c>host:port</c>.</summary>
+    /// <summary>The declared quorum members' addresses, as <c>host:port</c>.</summary>
     public IReadOnlyList<string> Names { get; private set; } = [.. settings.Nodes.Select(node => node.ToString())];
 
-    /// <summary>Replaces the declared members. Returns why the new list is refused, or null.</summary>
+    /// <summary>Replaces the declared quorum members. Returns why the new list is refused, or null.</summary>
     /// <param name="nodes">The members as <c>host:port</c>, separated by spaces.</param>
     /// <param name="mayLend">Whether the list may be one node short, because the sentinels exchange a replica with another shard.</param>
     public string? Change(string nodes, bool mayLend)

@@ -6,6 +6,6 @@ internal interface IQuorumHost
     /// <summary>Whether any database has a key.</summary>
     bool HasKeys { get; }
 
-    /// <summary>The node's term as the master ends: replies that wait for a majority will never get it.</summary>
+    /// <summary>Called when the node's term as master ends: replies that wait for a majority's confirmation will never get it.</summary>
     void LeadershipEnded();
 }

@@ -7,18 +7,18 @@ namespace AkkaKv.Node.Durability;
 /// </summary>
 internal sealed class LeadershipMonitor
 {
-    /// <summary>Members usually connect within this time, so no warning is logged earlier.</summary>
+    /// <summary>How long a master waits for its quorum members before it logs a warning. Members usually connect within this time.</summary>
     private const long QuietMs = 5_000;
 
     private bool _wasCutOff;
     private long? _unprovenSince;
     private bool _isUnprovenLogged;
 
-    /// <summary>To be called several times a second.</summary>
-    /// <param name="leadership">Null on a replica.</param>
+    /// <summary>Checks the master's leadership of its quorum; call several times a second.</summary>
+    /// <param name="leadership">The master's quorum leadership state; null on a replica.</param>
     /// <param name="fence">The master's lease.</param>
-    /// <param name="log">Where to report.</param>
-    /// <param name="now">Monotonic milliseconds.</param>
+    /// <param name="log">The log that receives the reasons why the master cannot serve.</param>
+    /// <param name="now">The current monotonic time in milliseconds.</param>
     public void Tick(QuorumLeadership? leadership, WriteFence? fence, ILog log, long now)
     {
         leadership?.Tick(now);

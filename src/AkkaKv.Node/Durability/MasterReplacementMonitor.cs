@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Durability;
 /// <summary>Logs why a master cannot serve, and asks the sentinels to replace it if another node could. Used on the keyspace's turn.</summary>
 internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
 {
-    /// <summary>The time that a sentinel gets to have another node promoted.</summary>
+    /// <summary>The interval between a master's requests to be replaced, which gives a sentinel time to have another node promoted.</summary>
     private const long RequestIntervalMs = 1_000;
 
     /// <summary>How long a master may be unable to serve before it logs the reason or asks to be replaced. Also the interval between repetitions.</summary>
@@ -16,10 +16,10 @@ internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
     private long? _troubledSince;
     private string? _loggedProblem;
 
-    /// <summary>To be called several times a second.</summary>
+    /// <summary>Logs why the master cannot serve, and asks for a replacement if needed; call several times a second.</summary>
     /// <param name="problem">The reason why this master cannot serve; null if there is none, or the node is a replica.</param>
-    /// <param name="isBlocked">Whether the problem is this node's own disk.</param>
-    /// <param name="nowMs">Monotonic milliseconds.</param>
+    /// <param name="isBlocked">Whether the master cannot serve because of its own disk.</param>
+    /// <param name="nowMs">The current monotonic time in milliseconds.</param>
     public void CheckProblem(string? problem, bool isBlocked, long nowMs)
     {
         if (problem is null)
@@ -46,7 +46,7 @@ internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
         }
     }
 
-    /// <summary>To be called several times a second: a master that does not lead yet gives way to a member that has more data.</summary>
+    /// <summary>Makes a master that does not lead its quorum yet give way to a member that has more data; call several times a second.</summary>
     public void CheckForMemberAhead(QuorumLeadership? leadership, long nowMs)
     {
         if (leadership is not { IsMarked: false, MemberAhead: { } superior } || nowMs - _madeRoomAt < RequestIntervalMs)

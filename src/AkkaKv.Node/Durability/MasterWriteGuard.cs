@@ -8,22 +8,22 @@ namespace AkkaKv.Node.Durability;
 /// Decides whether this master may serve clients, and passes the result to the engine. The master needs a lease from the sentinels and, with a quorum, proof
 /// that it has every acknowledged write. Used on the keyspace's turn.
 /// </summary>
-/// <param name="fence">The lease; null: the node needs none.</param>
+/// <param name="fence">The master's write lease; null if the node needs none.</param>
 /// <param name="quorum">The node's part in the quorum of its shard.</param>
 /// <param name="engine">The engine that serves the clients.</param>
-/// <param name="dropReplicas">See <see cref="ShardQuorum.GetWriteRight"/>.</param>
+/// <param name="dropReplicas">Disconnects the replicas; see <see cref="ShardQuorum.GetWriteRight"/>.</param>
 internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Func<CommandEngine> engine, Action dropReplicas)
 {
     private WriteRight _right;
     private bool _hasChanged;
 
-    /// <summary>Whether writes are executed.</summary>
+    /// <summary>Whether the node may execute writes now.</summary>
     public bool IsGranted => _right == WriteRight.Granted;
 
-    /// <summary>Whether writes are refused.</summary>
+    /// <summary>Whether the node refuses writes now.</summary>
     public bool IsRefused => _right == WriteRight.Refused;
 
-    /// <summary>The node has become a master or a replica, which voids any earlier lease.</summary>
+    /// <summary>Called when the node has become a master or a replica, which voids any earlier lease.</summary>
     public void RoleChanged(bool isMaster)
     {
         quorum.RoleChanged(isMaster);

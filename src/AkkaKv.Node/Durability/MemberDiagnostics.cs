@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Durability;
 /// </summary>
 internal sealed class MemberDiagnostics
 {
-    /// <summary>A member whose PSYNC is refused retries well within this time.</summary>
+    /// <summary>How long a quorum member counts as connected after its last request. A member whose PSYNC is refused retries well within this time.</summary>
     private const long ConnectedForMs = 5_000;
 
     private readonly Dictionary<string, Member> _byName = new(StringComparer.Ordinal);
@@ -26,7 +26,7 @@ internal sealed class MemberDiagnostics
         return statement.IsWhole && statement.Position.Offset < confirmed ? confirmed : null;
     }
 
-    /// <summary>The member gets the stream on this connection.</summary>
+    /// <summary>Records which connection carries the replication stream to a quorum member.</summary>
     public void Attach(long number, string name)
     {
         if (_byName.TryGetValue(name, out var member))
@@ -35,10 +35,10 @@ internal sealed class MemberDiagnostics
         }
     }
 
-    /// <summary>The connection is gone.</summary>
+    /// <summary>Forgets a quorum member's closed connection.</summary>
     public void Detach(long number) => _byConnection.Remove(number);
 
-    /// <summary>A replica has confirmed the stream up to an offset.</summary>
+    /// <summary>Records that a replica has confirmed the replication stream up to an offset.</summary>
     public void Acknowledge(long number, long offset)
     {
         if (_byConnection.TryGetValue(number, out var member))
@@ -49,10 +49,10 @@ internal sealed class MemberDiagnostics
 
     /// <summary>Why a master that does not lead yet has to wait, and what to do about it; null: enough members are connected.</summary>
     /// <param name="self">The master's own member state.</param>
-    /// <param name="members">The members.</param>
+    /// <param name="members">The addresses of the quorum members.</param>
     /// <param name="hasPast">Whether the shard has acknowledged writes that could be missing.</param>
     /// <param name="acceptLoss">The command that lets the shard continue and accept the loss of writes.</param>
-    /// <param name="nowMs">Monotonic milliseconds.</param>
+    /// <param name="nowMs">The current monotonic time in milliseconds.</param>
     public string? Explain(QuorumMemberState self, IReadOnlyList<string> members, bool hasPast, string acceptLoss, long nowMs)
     {
         var connected = members.Where(name => name == self.Name || IsConnected(name, nowMs)).ToList();

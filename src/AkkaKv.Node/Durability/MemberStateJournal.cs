@@ -7,23 +7,20 @@ namespace AkkaKv.Node.Durability;
 /// Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed.
 /// Used on the keyspace's turn, except <see cref="MayConfirm"/>.
 /// </summary>
-/// <remarks>
-/// The file must be true whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger one is written only
-/// when the data files have caught up. While the file claims too much and cannot be replaced, the node confirms nothing.
-/// </remarks>
+/// <remarks>The file quorum.json must be true whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger claim is written only when the data files have caught up. While the file claims too much and cannot be replaced, the node confirms nothing.</remarks>
 /// <param name="standing">The member state to persist.</param>
 /// <param name="history">The node's replication history.</param>
 /// <param name="file">The file quorum.json.</param>
 /// <param name="boot">The machine's boot id. If it is empty, a node that was killed counts again only when a master has readmitted it.</param>
 /// <param name="text">Builds the log messages.</param>
-/// <param name="log">The log.</param>
+/// <param name="log">The log for messages about the node's quorum member state.</param>
 internal sealed class MemberStateJournal(
     QuorumMemberState standing, ReplicationHistory history, QuorumFile file, string boot, MemberStateMessages text, ILog log)
 {
     private const long RetryEveryMs = 1_000;
     private const int EarlierMax = 8;
 
-    /// <summary>Longer than a restart or a reboot takes.</summary>
+    /// <summary>The age at which data files are reported as old: longer than a restart or a reboot takes.</summary>
     private static readonly TimeSpan OldFilesAge = TimeSpan.FromMinutes(10);
 
     private readonly QuorumFileContent? _memory = file.Read();
@@ -32,7 +29,7 @@ internal sealed class MemberStateJournal(
     private MemberStateAtMark? _current;
     private ReplicationId _currentId;
 
-    /// <summary>When the append-only file reaches this offset, it has the current mark and replication id.</summary>
+    /// <summary>The offset at which the append-only file contains the current quorum mark and replication id.</summary>
     private long _settlesAt;
     private DurabilityLevel _keptBy;
     private long _keptUntil;
@@ -45,13 +42,13 @@ internal sealed class MemberStateJournal(
 
     private enum Change
     {
-        /// <summary>The node has a newer mark or replication id, so the file is out of date until it is rewritten.</summary>
+        /// <summary>The node has a newer quorum mark or replication id, so quorum.json is out of date until it is rewritten.</summary>
         Advances,
 
-        /// <summary>The node's claim becomes weaker, so the file claims too much until it is rewritten.</summary>
+        /// <summary>The node's claim about its data becomes weaker, so quorum.json claims too much until it is rewritten.</summary>
         Weakens,
 
-        /// <summary>The node's claim becomes stronger, so the file stays true even if it is not rewritten.</summary>
+        /// <summary>The node's claim about its data becomes stronger, so quorum.json stays true even if it is not rewritten.</summary>
         Strengthens,
     }
 
@@ -67,7 +64,7 @@ internal sealed class MemberStateJournal(
     /// <summary>Whether quorum.json was written since this machine started.</summary>
     public bool IsSameBoot => boot.Length > 0 && _memory?.Boot == boot;
 
-    /// <summary>Why the node confirms nothing; null: it is not blocked.</summary>
+    /// <summary>Why the node confirms no writes; null if the node is not blocked.</summary>
     public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
 
     /// <summary>
@@ -88,7 +85,7 @@ internal sealed class MemberStateJournal(
         return StartupDataVerdict.Of(_memory, files, boot);
     }
 
-    /// <summary>Called once the data and their replication history are loaded. Revokes the file's record of the last shutdown.</summary>
+    /// <summary>Called once the data and their replication history are loaded. Revokes the record of the last shutdown in quorum.json.</summary>
     public void Loaded()
     {
         var verdict = Examine(_files);
@@ -160,7 +157,7 @@ internal sealed class MemberStateJournal(
         Write(change);
     }
 
-    /// <summary>A quorum mark has just been appended to the node's stream. The append-only file gets it later.</summary>
+    /// <summary>Records a quorum mark that has just been appended to the node's replication stream. The append-only file gets the mark later.</summary>
     public void Marked() => Advance(history.Offset, settlesAt: history.Offset);
 
     /// <summary>If the replication id has changed, records the current member state under the new id.</summary>
@@ -194,7 +191,7 @@ internal sealed class MemberStateJournal(
         Write(Change.Strengthens);
     }
 
-    /// <summary>To be called now and then: repeats a write that has failed.</summary>
+    /// <summary>Retries a failed write of quorum.json; call periodically.</summary>
     public void Retry(long nowMs)
     {
         if (_problem is null || nowMs - _retriedAt < RetryEveryMs)
@@ -259,8 +256,7 @@ internal sealed class MemberStateJournal(
 
     private void Failed(string reason, bool isStillTrue)
     {
-        // A missing file makes no claim, so deleting it is safe. But a node with an append-only file keeps the file and waits: disks often fill up together,
-        // and if all nodes of a shard deleted it, none would count after a restart.
+        // A missing quorum.json makes no claim, so deleting it is safe. But a node with an append-only file keeps quorum.json and waits: disks often fill up together, and if all nodes of a shard deleted it, none would count after a restart.
         var isBlocked = !isStillTrue && !((_keptBy == DurabilityLevel.Memory || !file.Exists) && TryRemove());
         if (_problem is null || isBlocked != _isBlocked)
         {

@@ -7,12 +7,12 @@ namespace AkkaKv.Node.Durability;
 /// </summary>
 /// <param name="quorum">The node's part in the quorum of its shard.</param>
 /// <param name="history">The node's replication history.</param>
-/// <param name="keepAside">Keeps the copy, for the given reason. Returns what went wrong, or null.</param>
+/// <param name="keepAside">Keeps a copy of the node's data, for the given reason. Returns an error text, or null.</param>
 internal sealed class OverwriteGuard(ShardQuorum quorum, ReplicationHistory history, Func<string, string?> keepAside)
 {
     private (ReplicationId Id, long Offset)? _keptAside;
 
-    /// <summary>Returns why the data must not be replaced, or null.</summary>
+    /// <summary>Keeps a copy of the node's data, if needed, before a full resynchronisation. Returns why the data must not be replaced, or null.</summary>
     /// <param name="masterId">The replication id of the master's snapshot.</param>
     /// <param name="masterEpoch">The master's epoch.</param>
     public string? KeepOwnData(ReplicationId masterId, long masterEpoch)

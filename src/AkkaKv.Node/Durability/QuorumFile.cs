@@ -32,14 +32,14 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     }
 
     /// <summary>Deletes quorum.json durably. This needs no free space.</summary>
-    /// <exception cref="IOException">The file still exists, or may reappear after a loss of power.</exception>
+    /// <exception cref="IOException">The file quorum.json still exists, or may reappear after a loss of power.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission to delete the file is denied.</exception>
     public void Remove() => _file.Delete();
 
     /// <summary>Replaces the content of quorum.json.</summary>
-    /// <param name="memory">The new content.</param>
+    /// <param name="memory">The new content of quorum.json.</param>
     /// <param name="isDurable">Whether to fsync the file and its directory. All clients wait meanwhile.</param>
-    /// <exception cref="IOException">The file cannot be written.</exception>
+    /// <exception cref="IOException">The file quorum.json cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission to write the file is denied.</exception>
     public void Write(QuorumFileContent memory, bool isDurable)
     {

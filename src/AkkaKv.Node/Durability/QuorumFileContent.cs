@@ -7,16 +7,16 @@ namespace AkkaKv.Node.Durability;
 /// <see cref="Earlier"/> and <see cref="KeptUntil"/> are optional: older releases neither write nor read them, so the format number is the same.
 /// </remarks>
 /// <param name="Format">The version of the file format.</param>
-/// <param name="Epoch">The epoch of the last mark in the history.</param>
+/// <param name="Epoch">The epoch of the last quorum mark in the replication history.</param>
 /// <param name="Members">The members of the quorum.</param>
 /// <param name="IsWhole">Whether the node had every write that it had confirmed.</param>
-/// <param name="History">The replication id.</param>
+/// <param name="History">The replication id of the node's data.</param>
 /// <param name="MarkedAt">The replication offset just after the last quorum mark.</param>
 /// <param name="EndedAt">The offset at which the node shut down cleanly; null while it runs and after a crash.</param>
 /// <param name="StreamDatabase">The database that the stream had selected at shutdown. Only older releases read it.</param>
 /// <param name="DurabilityLevel">The durability level of the writes that the node confirms.</param>
 /// <param name="Boot">The machine's boot id when the file was written.</param>
-/// <param name="KeptUntil">The append-only file reached at least this offset when this was written; null: unknown.</param>
+/// <param name="KeptUntil">An offset that the append-only file had reached when quorum.json was written; null if unknown.</param>
 /// <param name="Earlier">The previous member states, oldest first. They are kept while the data files may still lack the last mark or replication id.</param>
 internal sealed record QuorumFileContent(
     int Format,
@@ -41,11 +41,11 @@ internal sealed record QuorumFileContent(
 }
 
 /// <summary>A node's quorum member state, valid from one quorum mark on.</summary>
-/// <param name="Epoch">The epoch of the mark.</param>
-/// <param name="Members">The members that the mark names.</param>
+/// <param name="Epoch">The epoch of the quorum mark.</param>
+/// <param name="Members">The quorum members that the quorum mark names.</param>
 /// <param name="IsWhole">Whether the node had every write that it had confirmed.</param>
-/// <param name="History">The replication id.</param>
-/// <param name="MarkedAt">The replication offset just after the mark.</param>
+/// <param name="History">The replication id of the node's data at the quorum mark.</param>
+/// <param name="MarkedAt">The replication offset just after the quorum mark.</param>
 internal sealed record MemberStateAtMark(long Epoch, IReadOnlyList<string> Members, bool IsWhole, string History, long MarkedAt);
 
 /// <summary>The durability level of the writes that a node confirms, from the weakest to the strongest.</summary>
@@ -57,6 +57,6 @@ internal enum DurabilityLevel
     /// <summary>Written to the append-only file but not fsynced: the writes can be lost when the machine stops.</summary>
     System,
 
-    /// <summary>Fsynced to the disk.</summary>
+    /// <summary>The writes are fsynced to the disk.</summary>
     Disk,
 }

@@ -35,7 +35,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     private readonly MasterReplacementMonitor _replacement;
     private readonly MemberStateJournal? _journal;
 
-    /// <summary>Whether a new master keeps the present members. Otherwise they become those that its configuration names.</summary>
+    /// <summary>Whether a new master keeps the present quorum members. Otherwise it adopts the members that its configuration names.</summary>
     private readonly bool _keepsMembers;
 
     private QuorumLeadership? _leadership;
@@ -107,7 +107,7 @@ internal sealed class ShardQuorum : IReplyQuorum
             IsCutOff = _leadership is { IsCutOff: true },
         };
 
-    /// <summary>For INFO; null: there is no quorum.</summary>
+    /// <summary>The quorum's state for INFO; null if the shard has no quorum.</summary>
     public QuorumFacts? Facts => Report is not { } report ? null : new QuorumFacts(report.ToString())
     {
         ShardName = _shardName,
@@ -153,7 +153,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         return null;
     }
 
-    /// <summary>The node starts. Without a quorum it removes quorum.json, whose claims would not stay true.</summary>
+    /// <summary>Called when the node starts. Without a quorum, removes quorum.json, whose claims would not stay true.</summary>
     public void Start()
     {
         if (_journal is { } journal)
@@ -170,7 +170,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     public bool IsSameBoot => _journal is { IsSameBoot: true };
 
     /// <summary>Checks the loaded files against quorum.json. Returns why the node must not start with them, or null.</summary>
-    /// <param name="files">Describes the loaded files.</param>
+    /// <param name="files">Describes the data files loaded at startup.</param>
     /// <param name="keepsHistory">Whether the data keep the replication id that the files state.</param>
     public string? Examine(LoadedFiles files, out bool keepsHistory)
     {
@@ -179,7 +179,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         return verdict is { Kind: StartupDataState.Replaced } ? _text.Start(verdict.Kind, epoch: 0, files.Offset) : null;
     }
 
-    /// <summary>The node has loaded its data.</summary>
+    /// <summary>Called when the node has loaded its data.</summary>
     public void Loaded()
     {
         _journal?.Loaded();
@@ -188,14 +188,14 @@ internal sealed class ShardQuorum : IReplyQuorum
 
     /// <summary>Records the progress of the append-only file at the end of a turn.</summary>
     /// <param name="offset">The replication offset that the append-only file has reached; null without such a file.</param>
-    /// <param name="by">The durability level of the writes up to that offset.</param>
+    /// <param name="by">The durability level of the writes that the append-only file has.</param>
     public void SetKept(long? offset, DurabilityLevel by)
     {
         _kept = offset;
         _journal?.SetKept(offset, by);
     }
 
-    /// <summary>The node has become a master, or a replica.</summary>
+    /// <summary>Called when the node has become a master or a replica.</summary>
     public void RoleChanged(bool isMaster)
     {
         if (!IsBlocked)
@@ -269,7 +269,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         return Now - (_unmarkedSince ??= Now) < FirstMarkWaitMs ? WriteRight.Awaited : WriteRight.Refused;
     }
 
-    /// <summary>Whether too few members are present to commit new writes.</summary>
+    /// <summary>Whether too few quorum members are present to commit new writes.</summary>
     public bool LacksMajority => _incompleteSince is { } since && Now - since >= AbsenceMaxMs;
 
     /// <summary>Stamps a replica's handshake with the epoch of this master's lease, before its REPLCONF is answered.</summary>
@@ -300,7 +300,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         return leadership.Admits(handshake, decision) ? null : QuorumLeadership.NotReadyError;
     }
 
-    /// <summary>The replica gets the stream.</summary>
+    /// <summary>Records that a replica has started to receive the replication stream.</summary>
     public void Attached(long number, ReplicaHandshake handshake)
     {
         _leadership?.Attach(number, handshake);
@@ -310,14 +310,14 @@ internal sealed class ShardQuorum : IReplyQuorum
         }
     }
 
-    /// <summary>A replica is gone.</summary>
+    /// <summary>Records that a replica has disconnected.</summary>
     public void Detached(long number)
     {
         _leadership?.Detach(number);
         _roll.Detach(number);
     }
 
-    /// <summary>A replica has confirmed the stream.</summary>
+    /// <summary>Records that a replica has confirmed the replication stream up to an offset.</summary>
     public void Acknowledged(long number, long offset)
     {
         _leadership?.Acknowledge(number, offset);

@@ -1,11 +1,11 @@
 namespace AkkaKv.Node.Durability;
 
 /// <summary>Describes the files that a node loaded at its start. The default value means that it found none.</summary>
-/// <param name="History">The replication id in the files; null if they record no replication position.</param>
-/// <param name="Offset">The replication offset in the files.</param>
-/// <param name="IsAppendOnly">Whether that position comes from an append-only file, not from an RDB file.</param>
+/// <param name="History">The replication id in the loaded files; null if they record no replication position.</param>
+/// <param name="Offset">The replication offset in the loaded files.</param>
+/// <param name="IsAppendOnly">Whether the replication position comes from an append-only file, not from an RDB file.</param>
 /// <param name="HasKeys">Whether any key was loaded.</param>
-/// <param name="Age">How long ago the files were last written.</param>
+/// <param name="Age">How long ago the loaded files were last written.</param>
 internal readonly record struct LoadedFiles(string? History, long Offset, bool IsAppendOnly, bool HasKeys, TimeSpan Age = default);
 
 /// <summary>How a node's files compare with its quorum.json.</summary>
@@ -23,7 +23,7 @@ internal enum StartupDataState
     /// <summary>The node has a record of a quorum but no data.</summary>
     NoData,
 
-    /// <summary>The files are the node's own, but it did not count in the quorum when it stopped.</summary>
+    /// <summary>The data files are the node's own, but the node did not count in the quorum when it stopped.</summary>
     NotReadmitted,
 
     /// <summary>The node confirmed writes that were only in memory, and did not shut down cleanly.</summary>
@@ -32,7 +32,7 @@ internal enum StartupDataState
     /// <summary>The node confirmed writes before they were fsynced, and the machine has restarted since.</summary>
     MachineRestarted,
 
-    /// <summary>The files are not known to be the last ones that the node wrote.</summary>
+    /// <summary>The data files are not known to be the last files that the node wrote.</summary>
     OtherFiles,
 
     /// <summary>The node shut down cleanly with a complete append-only file, and its files were then replaced by others.</summary>
@@ -43,7 +43,7 @@ internal enum StartupDataState
 /// The member state of a starting node, decided from its quorum.json and its data files. The replication position always comes from the data files, never from
 /// quorum.json.
 /// </summary>
-/// <param name="Kind">The result of the comparison.</param>
+/// <param name="Kind">The result of comparing quorum.json with the data files.</param>
 /// <param name="MemberState">The recorded member state that applies to the data; null if none does.</param>
 internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtMark? MemberState = null)
 {
@@ -53,8 +53,8 @@ internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtMa
     public bool KeepsHistory => MemberState is not null && Kind is not (StartupDataState.OtherFiles or StartupDataState.Replaced);
 
     /// <summary>Compares quorum.json with the loaded files.</summary>
-    /// <param name="memory">The content of quorum.json; null: there is none.</param>
-    /// <param name="files">What was loaded.</param>
+    /// <param name="memory">The content of quorum.json; null if the file is missing.</param>
+    /// <param name="files">Describes the data files loaded at startup.</param>
     /// <param name="boot">The machine's current boot id; empty if unknown.</param>
     public static StartupDataVerdict Of(QuorumFileContent? memory, LoadedFiles files, string boot)
     {

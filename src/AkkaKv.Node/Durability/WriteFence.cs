@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Durability;
 /// The master's lease as the keyspace sees it. The keyspace reports role changes here and checks whether it may write. The lease actor renews the lease on
 /// another thread, so that a long command does not let it expire.
 /// </summary>
-/// <remarks>Times are those of <see cref="IClock.LeaseMs"/>, which the fence reads itself so that no other clock gets mixed in.</remarks>
+/// <remarks>Lease times come from <see cref="IClock.LeaseMs"/>, which the write fence reads itself so that no other clock gets mixed in.</remarks>
 internal sealed class WriteFence(IClock clock)
 {
     private readonly Lock _gate = new();
@@ -27,13 +27,13 @@ internal sealed class WriteFence(IClock clock)
     /// <summary>Raised when <see cref="Current"/> has changed, on the keyspace's turn.</summary>
     public event Action? TermChanged;
 
-    /// <summary>Raised by <see cref="NotifyRightChanged"/>.</summary>
+    /// <summary>Raised by <see cref="NotifyRightChanged"/> when waiting writes may proceed, or are refused from now on.</summary>
     public event Action? RightChanged;
 
-    /// <summary>Raised by <see cref="Establish"/>.</summary>
+    /// <summary>Raised by <see cref="Establish"/> to have the sentinels record that the shard uses a quorum.</summary>
     public event Action? EstablishRequested;
 
-    /// <summary>Raised by <see cref="RequestReplacement"/>.</summary>
+    /// <summary>Raised by <see cref="RequestReplacement"/> to have a sentinel replace this master.</summary>
     public event Action? ReplacementRequested;
 
     /// <summary>The node's current term and role.</summary>
@@ -65,9 +65,7 @@ internal sealed class WriteFence(IClock clock)
         set => Volatile.Write(ref _clusterId, value);
     }
 
-    /// <summary>
-    /// The lease and its term as the last lease actor left them. Its successor goes on with the same epoch when the node has rejoined the cluster.
-    /// </summary>
+    /// <summary>The lease and its term as the last lease actor left them. The next lease actor continues with the same epoch when the node has rejoined the cluster.</summary>
     public (int Term, WriteLease? Lease) KeptLease { get; set; }
 
     /// <summary>How many sentinels currently grant the lease, for INFO.</summary>
@@ -119,7 +117,7 @@ internal sealed class WriteFence(IClock clock)
                 Volatile.Write(ref _formerHeldUntil, _heldUntil);
             }
 
-            // Written first, so that a thread that sees the new expiry time also sees its epoch.
+            // The quorum lease is written first, so that a thread that sees the new expiry time also sees the lease's epoch.
             if (quorum != _quorum)
             {
                 Volatile.Write(ref _quorum, quorum);
@@ -151,7 +149,7 @@ internal sealed class WriteFence(IClock clock)
     /// <param name="RunId">The run id of the node's process.</param>
     /// <param name="Term">The term's number, which grows with each role change.</param>
     /// <param name="IsMaster">Whether the node is a master in this term.</param>
-    /// <param name="Epoch">With a quorum: the epoch to ask for.</param>
+    /// <param name="Epoch">The epoch to request with the lease, if the shard has a quorum.</param>
     internal sealed record MasterTerm(string RunId, int Term, bool IsMaster, long Epoch);
 }
 

@@ -29,7 +29,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
         Ask();
     }
 
-    /// <summary>Leaves the lease for the next keeper.</summary>
+    /// <summary>Stores the lease for the lease keeper that starts after the node has rejoined the cluster.</summary>
     public void Stop() => fence.KeptLease = (_term, _lease);
 
     /// <summary>Called when another sentinel becomes reachable: asks for the lease soon.</summary>
@@ -39,7 +39,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
         Ask();
     }
 
-    /// <summary>The node has become a master, or has ceased to be one.</summary>
+    /// <summary>Called when the node has become a master, or has ceased to be a master.</summary>
     public void OnRoleChanged()
     {
         var reign = fence.Current;
@@ -69,7 +69,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
         Ask();
     }
 
-    /// <summary>A sentinel has answered.</summary>
+    /// <summary>Handles a sentinel's answer to a lease request.</summary>
     public void OnGrant(LeaseGrant grant)
     {
         if (_lease is not { } lease)
@@ -167,11 +167,11 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
 
         _right = right;
 
-        // Notify on a worker. On this thread the keyspace would run inline, including all messages that reach it meanwhile, and the lease would not be renewed.
+        // Notify the keyspace on a worker. On this thread the keyspace would run inline, including all messages that reach it meanwhile, and the lease would not be renewed.
         machine.Workers.Run(fence.NotifyRightChanged);
     }
 
-    /// <summary>Finds out whether others connect to a port of this process on this host, and not to a proxy or an address translator.</summary>
+    /// <summary>Finds out whether other nodes connect directly to a port of this process on this host, and not to a proxy or an address translator.</summary>
     private void CheckDirectConnection()
     {
         var gateway = settings.Gateway;

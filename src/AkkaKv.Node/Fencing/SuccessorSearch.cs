@@ -26,7 +26,7 @@ internal sealed class SuccessorSearch(SentinelRefs sentinels, ITurnScheduler tur
         }
     }
 
-    /// <summary>Begins a handover because the process is about to end.</summary>
+    /// <summary>Begins handing the master role to a replica, because the process is about to end.</summary>
     /// <param name="lease">The master's lease; null if this node is not a master.</param>
     /// <param name="done">Called when the node has been replaced, or when every sentinel was asked without success.</param>
     public void Begin(WriteLease? lease, Action done)
@@ -37,7 +37,7 @@ internal sealed class SuccessorSearch(SentinelRefs sentinels, ITurnScheduler tur
         AskNext(lease);
     }
 
-    /// <summary>Stops asking the sentinels, and calls the pending callback.</summary>
+    /// <summary>Stops asking the sentinels for a successor, and calls the pending callback.</summary>
     public void End()
     {
         turns.CancelTimer(nameof(SuccessorSearch));

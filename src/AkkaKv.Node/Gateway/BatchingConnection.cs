@@ -33,7 +33,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     private int _baton;
     private bool _isFirstBatch = true;
 
-    /// <summary>1 while a batch waits to be executed. The thread that resets it executes the batch.</summary>
+    /// <summary>1 while a request batch waits to be executed. The thread that resets this flag executes the batch.</summary>
     private int _hasBatch;
 
     /// <summary>The requests that were parsed last.</summary>
@@ -45,7 +45,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>Where the batch begins in the receive buffer.</summary>
     protected int BatchStart { get; private set; }
 
-    /// <summary>The protocol error in the bytes after the batch; null if there is none.</summary>
+    /// <summary>The protocol error in the bytes after the request batch; null if there is none.</summary>
     protected string? ProtocolError { get; private set; }
 
     /// <summary>A large argument of the next or the current batch, received into memory that the store may keep as the value.</summary>
@@ -63,7 +63,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         var status = _parser.Parse(Buffer, InputStart, InputEnd, Batch, out var consumed);
         InputStart = consumed;
 
-        // A request that is too large without a login is parsed again after this batch, which may log the client in even if it is empty.
+        // A request that is too large without a login is parsed again after this batch, which may log the client in even if the batch is empty.
         HasInputLeft = status == ParseStatus.Error && _parser.IsErrorOfUnauthenticated && (Batch.Count > 0 || (_isFirstBatch && CertifiedNames.Count > 0));
         ProtocolError = status == ParseStatus.Error && !HasInputLeft ? _parser.ErrorMessage : null;
         if (Batch.Count == 0 && ProtocolError is null && !HasInputLeft)
@@ -80,7 +80,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         var mayWait = session.Kind == SessionKind.Normal && _large is null && InputEnd <= GatheredBytesMax;
         if (round.Takes(mayWait))
         {
-            // This thread may run another client's long script before it comes back.
+            // This thread may run another client's long script before it returns to this connection.
             Volatile.Write(ref _baton, LeftToActor);
             Volatile.Write(ref _hasBatch, 1);
             JoinRound(mayWait);
@@ -92,7 +92,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         return Interlocked.CompareExchange(ref _baton, LeftToActor, Posted) == DoneDuringPost;
     }
 
-    /// <summary>Counts a violation of the limit here, because the caller then disconnects the client.</summary>
+    /// <summary>Whether the client's input is within the query buffer limit. Counts a violation, because the caller then disconnects the client.</summary>
     private static bool IsWithinQueryLimit(CommandEngine engine, long bytes)
     {
         if (bytes <= engine.Settings.QueryBufferLimit)
@@ -104,14 +104,14 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         return false;
     }
 
-    /// <summary>Asks the keyspace to execute the batch, or the rest of it.</summary>
+    /// <summary>Asks the keyspace to execute the request batch, or its remaining requests.</summary>
     protected void PostBatch()
     {
         Volatile.Write(ref _hasBatch, 1);
         keyspace.Post(this);
     }
 
-    /// <summary>Adds the batch to the round.</summary>
+    /// <summary>Adds the connection's request batch to the current <see cref="RequestRound"/>.</summary>
     protected abstract void JoinRound(bool mayWait);
 
     /// <summary>
@@ -174,10 +174,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         return OnInput();
     }
 
-    /// <summary>
-    /// Starts receiving a large argument directly into its final memory. The client must have sent part of it first, so that a mere length prefix allocates
-    /// nothing. Returns false if it exceeds the client's limit.
-    /// </summary>
+    /// <summary>Starts receiving a large argument directly into its final memory. The client must have sent part of the argument first, so that a mere length prefix allocates nothing. Returns false if the argument exceeds the client's limit.</summary>
     private bool TakeLarge(CommandEngine engine)
     {
         var length = _parser.AwaitedLength;
@@ -202,7 +199,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
             return false;
         }
 
-        // Closing drops the value, but the closing thread may have checked before it was set.
+        // Closing the connection drops the large value, but the closing thread may have checked before the value was set.
         if (!IsClosed)
         {
             return true;

@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Gateway;
 /// </summary>
 public sealed class BusyScriptResponder(IClock clock)
 {
-    /// <summary>The minimum interval between two scans of all connections.</summary>
+    /// <summary>The minimum interval between two scans of all connections during a long script.</summary>
     private const long IntervalMs = 10;
 
     private readonly Lock _gate = new();
@@ -27,7 +27,7 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>Claims a registered connection to begin its session; false if it has already begun.</summary>
+    /// <summary>Claims a registered connection to begin its session; false if the session has already begun.</summary>
     internal bool TakeAnnounced(ClientConnection connection)
     {
         lock (_gate)
@@ -67,10 +67,7 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>
-    /// Whether the session has a reply from the script's own turn, such as to a blocking pop, that must wait for the disk or a majority. Those get the turn's
-    /// writes only when it ends, so the client must wait until then.
-    /// </summary>
+    /// <summary>Whether the session has a reply from the script's own turn, such as to a blocking pop, that must wait for the disk or a majority. The disk and the replicas get the turn's writes only when the turn ends, so the client must wait until then.</summary>
     private static bool HasUnsafeOutput(ClientSession session, KeyspaceTurn turn) =>
         session.Output.Length > 0
             && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));

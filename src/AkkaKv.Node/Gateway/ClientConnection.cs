@@ -16,7 +16,7 @@ namespace AkkaKv.Node.Gateway;
 /// </summary>
 internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISessionHost, IReplicaConnection, IHeldConnection
 {
-    /// <summary>A batch of thousands of requests yields to other clients after this time.</summary>
+    /// <summary>How long a batch of thousands of requests runs before it yields to other clients.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(1);
 
     /// <summary>The number of requests between two reads of the clock.</summary>
@@ -30,20 +30,20 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     private HeldReplies? _held;
     private long _changesBefore;
 
-    /// <summary>See <see cref="MarkOutputInDoubt"/>.</summary>
+    /// <summary>Whether pending output must fail because the master was replaced; see <see cref="MarkOutputInDoubt"/>.</summary>
     private bool _isInDoubt;
 
     /// <summary>The start of the running batch in the receive buffer; -1 if no batch is running.</summary>
     private int _executedFrom = -1;
 
-    /// <summary>Takes over an accepted socket; see <see cref="Open"/>.</summary>
+    /// <summary>Creates a client connection on an accepted socket; <see cref="Open"/> starts the connection.</summary>
     public ClientConnection(ConnectedSocket socket, ClientContext context)
         : base(socket, context.Traffic, context.Keyspace, context.Round) => _context = context;
 
     /// <summary>The session of this connection. Available only after the keyspace has registered the connection.</summary>
     public ClientSession Session => _session ?? throw new InvalidOperationException("The connection is not open.");
 
-    /// <summary>Whether a replica of this node is at the other end.</summary>
+    /// <summary>Whether the connection's peer is a replica of this node.</summary>
     public bool IsReplica => _session is { Kind: SessionKind.Replica };
 
     /// <summary>The address shown for both ends of a Unix socket connection, <c>path:0</c>; null for TCP.</summary>
@@ -72,7 +72,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
     private DeferredReplies Deferred => _context.Round.Replies;
 
-    /// <summary>Announces the connection to the keyspace, which begins to receive.</summary>
+    /// <summary>Announces the new connection to the keyspace, which starts receiving the client's requests.</summary>
     public void Open()
     {
         _context.Desk.Announce(this);
@@ -81,7 +81,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         _context.Workers.Run(() => _context.Keyspace.Post(new ConnectionOpened(this)));
     }
 
-    /// <summary>On the keyspace's turn: the session begins, unless it has already.</summary>
+    /// <summary>Begins the client's session, unless the session has begun already. Called on the keyspace's turn.</summary>
     public void BeginIfAnnounced(KeyspaceTurn turn)
     {
         if (_context.Desk.TakeAnnounced(this))
@@ -90,7 +90,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>On the keyspace's turn: the session begins.</summary>
+    /// <summary>Begins the client's session. Called on the keyspace's turn.</summary>
     public void Begin(KeyspaceTurn turn)
     {
         _turn = turn;
@@ -100,7 +100,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         StartReceiving();
     }
 
-    /// <summary>On the keyspace's turn, inside a script that has run for long: answers the batch that waits for the script's end, if there is one.</summary>
+    /// <summary>Answers the client's waiting request batch, if any, from inside a long-running script. Called on the keyspace's turn.</summary>
     public void AnswerWhileBusy(KeyspaceTurn turn)
     {
         Deferred.End();
@@ -123,14 +123,12 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             }
         }
 
-        // These replies contain no data, and only the script's thread could release them if they were held.
+        // Replies sent during a long script contain no data, and only the script's thread could release them if they were held.
         SendNow();
         EndBatch(isAfterWrite: false, isAboutData: false);
     }
 
-    /// <summary>
-    /// Sends the batch's replies and resumes receiving if that falls to this thread. If the replies must wait for durability, both steps are postponed.
-    /// </summary>
+    /// <summary>Sends the batch's replies, and resumes receiving unless the socket's thread will. If the replies must wait for durability, both steps are postponed.</summary>
     private void EndBatch(bool isAfterWrite, bool isAboutData)
     {
         DropLarge();
@@ -220,7 +218,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     }
 
     /// <summary>Fails the held replies because it is unknown whether a majority has their writes. Called on the keyspace's turn.</summary>
-    /// <param name="endsAnyway">Whether the connection is about to end.</param>
+    /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
     public void FailHeldUnknown(bool endsAnyway)
     {
         if (UnknownOutcomePolicy.Disconnects(Session, Batch.Count, endsAnyway))
@@ -233,7 +231,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Later replies are dropped too, or the client would match them to its earlier requests.</summary>
+    /// <summary>Drops the held replies. Later replies are dropped too, or the client would match them to its earlier requests.</summary>
     private void DropHeld()
     {
         _held?.Drop();
@@ -270,7 +268,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         SendGuarded(held.Output);
 
-        // Output written meanwhile may have to be held too.
+        // Output written while the earlier replies were held may have to be held too.
         if (then == HeldReplies.AfterSend.Close)
         {
             SendAndClose(isAfterWrite: true, isAboutData: true);
@@ -301,7 +299,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
     private bool TryFailWithoutLease(OutputBuffer replies) => UnknownOutcomePolicy.TryFailWithoutLease(Session, replies);
 
-    /// <summary>On the keyspace's turn: the session ends.</summary>
+    /// <summary>Ends the client's session. Called on the keyspace's turn.</summary>
     public void End(KeyspaceTurn turn)
     {
         DropLarge();
@@ -337,7 +335,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         if (session.Kind == SessionKind.Replica)
         {
-            // This is a message from a subscription made before the client became a replica. It must not enter the replication stream.
+            // This output is a message from a subscription made before the client became a replica. It must not enter the replication stream.
             session.Output.Clear();
             Close();
             return false;
@@ -387,7 +385,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             return;
         }
 
-        // Apply the limit before sending, because the amount that the socket accepts depends on the system.
+        // Apply the output buffer limit before sending, because the amount that the socket accepts depends on the system.
         var unsent = UnsentBytes + output.Length;
         if (OutputLimitGuard.IsBeyondHardLimit(limit, unsent))
         {
@@ -554,7 +552,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             }
         }
 
-        // After the reply, a router's client may publish on another shard. Send the pending messages first, so that the new one cannot overtake them.
+        // After the reply, a router's client may publish on another shard. Send the pending pub/sub messages first, so that the new message cannot overtake them.
         if (session.Router is not null && !_sendsAtEnd)
         {
             turn.SendOutputs();

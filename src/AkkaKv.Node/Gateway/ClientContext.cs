@@ -4,12 +4,12 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>The services that all client connections of a data node share.</summary>
-/// <param name="Keyspace">Executes the clients' requests.</param>
-/// <param name="Gateway">Counts the connections.</param>
+/// <param name="Keyspace">The keyspace's mailbox, which executes the clients' requests.</param>
+/// <param name="Gateway">The gateway's mailbox, which counts the client connections.</param>
 /// <param name="Traffic">Counts the bytes sent and received.</param>
 /// <param name="Desk">Answers clients during a long script.</param>
-/// <param name="Clock">Measures turns and output limits.</param>
-/// <param name="Workers">Announce new connections to the keyspace.</param>
-/// <param name="Round">Gathers batches that arrive together.</param>
+/// <param name="Clock">The clock that times turns and output buffer limits.</param>
+/// <param name="Workers">The worker threads that announce new connections to the keyspace.</param>
+/// <param name="Round">Groups request batches that arrive at the same time.</param>
 internal sealed record ClientContext(
     IMailbox Keyspace, IMailbox Gateway, TrafficCounters Traffic, BusyScriptResponder Desk, IClock Clock, IWorkers Workers, RequestRound Round);

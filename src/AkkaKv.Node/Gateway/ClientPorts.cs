@@ -6,10 +6,10 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>A data node's RESP ports and Unix socket. Admits or refuses clients, and counts their connections.</summary>
-/// <param name="settings">Where to listen.</param>
+/// <param name="settings">The addresses and ports to listen on.</param>
 /// <param name="inForce">The current settings, which decide which and how many clients are admitted. CONFIG SET changes them on the keyspace's turn.</param>
 /// <param name="tls">The certificates of the TLS port.</param>
-/// <param name="network">Opens the ports.</param>
+/// <param name="network">The network on which the client ports are opened.</param>
 /// <param name="context">The services that the connections share.</param>
 /// <param name="log">The gateway's log.</param>
 internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inForce, TlsContext tls, INetwork network, ClientContext context, ILog log)
@@ -46,7 +46,7 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
         return new Listening(_tcp?.EndPoints[0]);
     }
 
-    /// <summary>Logs the line that scripts and containers wait for. The ports are open before that, and answer LOADING.</summary>
+    /// <summary>Logs the "ready" line that scripts and containers wait for. The ports are open before that, and answer LOADING.</summary>
     public void AnnounceReady()
     {
         foreach (var endPoint in _tcp?.EndPoints ?? [])
@@ -79,10 +79,10 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
         connection.Open();
     }
 
-    /// <summary>A connection has ended and no longer counts.</summary>
+    /// <summary>Stops counting a client connection that has ended.</summary>
     public void Forget(TcpConnection connection) => _connections.Remove(connection);
 
-    /// <summary>Closes the ports and all connections.</summary>
+    /// <summary>Closes the client ports and all client connections.</summary>
     public void Close()
     {
         CloseListeners();
@@ -116,8 +116,8 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
     }
 }
 
-/// <summary>To the gateway: a client has connected.</summary>
+/// <summary>Notifies the gateway that a client has connected.</summary>
 internal sealed record SocketAccepted(ConnectedSocket Socket);
 
-/// <summary>To the gateway: a client's connection has ended.</summary>
+/// <summary>Notifies the gateway that a client's connection has ended.</summary>
 internal sealed record SocketClosed(TcpConnection Connection);

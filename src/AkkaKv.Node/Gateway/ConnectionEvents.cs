@@ -2,7 +2,7 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>A client has connected.</summary>
+/// <summary>Notifies the keyspace that a client has connected.</summary>
 internal sealed record ConnectionOpened(ClientConnection Connection) : IKeyspaceWork
 {
     public void Execute(KeyspaceTurn turn) => Connection.BeginIfAnnounced(turn);
@@ -14,7 +14,7 @@ internal sealed record ClientHungUp(ClientConnection Connection) : IKeyspaceWork
     public void Execute(KeyspaceTurn turn) => turn.Engine.Closing.HangUp(Connection.Session);
 }
 
-/// <summary>A client's connection has closed.</summary>
+/// <summary>Notifies the keyspace that a client's connection has closed.</summary>
 internal sealed record ConnectionClosed(ClientConnection Connection) : IKeyspaceWork
 {
     public void Execute(KeyspaceTurn turn) => Connection.End(turn);

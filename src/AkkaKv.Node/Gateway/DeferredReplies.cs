@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Gateway;
 /// </summary>
 internal sealed class DeferredReplies
 {
-    /// <summary>Longer output is sent at once, while it is still in the CPU caches.</summary>
+    /// <summary>The most output that is deferred. Longer output is sent at once, while it is still in the CPU caches.</summary>
     public const int BytesMax = 16 * 1024;
 
     private readonly Queue<(ClientConnection Connection, bool NeedsLease)> _unsent = new();
@@ -17,7 +17,7 @@ internal sealed class DeferredReplies
     /// <summary>Whether the running batch may defer its replies.</summary>
     public bool IsEnabled { get; set; }
 
-    /// <summary>Defers a connection's replies. It does not receive until they are sent, because the end of its input would close it.</summary>
+    /// <summary>Defers a connection's replies. The connection does not receive until the replies are sent, because the end of its input would close it.</summary>
     public void Add(ClientConnection connection, bool needsLease) => _unsent.Enqueue((connection, needsLease));
 
     /// <summary>Sends all deferred replies. Safe inside a command.</summary>
@@ -58,7 +58,7 @@ internal sealed class DeferredReplies
         }
     }
 
-    /// <summary>Like <see cref="End()"/>, but an exception on one connection does not leave the others waiting.</summary>
+    /// <summary>Sends all deferred replies like <see cref="End()"/>, but an exception on one connection does not leave the other connections waiting.</summary>
     public void End(ITurnRunner turns)
     {
         do

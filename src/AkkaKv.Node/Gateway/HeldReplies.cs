@@ -11,26 +11,26 @@ internal sealed class HeldReplies
     /// <summary>The connection's next step after the held replies are sent.</summary>
     internal enum AfterSend
     {
-        /// <summary>Continue the unfinished batch.</summary>
+        /// <summary>Continue the client's unfinished request batch.</summary>
         GoOn,
 
-        /// <summary>Receive the next requests.</summary>
+        /// <summary>Receive the client's next requests.</summary>
         Receive,
 
-        /// <summary>Close the connection.</summary>
+        /// <summary>Close the client's connection.</summary>
         Close,
     }
 
-    /// <summary>The replies.</summary>
+    /// <summary>The buffer with the replies that wait for durability.</summary>
     public OutputBuffer Output { get; } = new();
 
-    /// <summary>Whether any replies are held.</summary>
+    /// <summary>Whether any replies are waiting for their writes to become durable.</summary>
     public bool IsWaiting { get; private set; }
 
     /// <summary>The step to take after the replies are sent.</summary>
     public AfterSend Then { get; set; }
 
-    /// <summary>Starts holding the given output.</summary>
+    /// <summary>Starts holding the given replies until their writes are durable.</summary>
     public void Begin(OutputBuffer output)
     {
         output.MoveTo(Output);
@@ -38,7 +38,7 @@ internal sealed class HeldReplies
         Then = AfterSend.GoOn;
     }
 
-    /// <summary>Ends the hold and returns the next step.</summary>
+    /// <summary>Stops holding the replies, and returns the connection's next step.</summary>
     public AfterSend End()
     {
         IsWaiting = false;

@@ -11,10 +11,10 @@ internal sealed class LaggingClients
     private readonly HashSet<ClientConnection> _clients = [];
     private readonly List<ClientConnection> _looked = [];
 
-    /// <summary>Tracks a client that exceeds, or may exceed, its soft limit.</summary>
+    /// <summary>Tracks a client that exceeds, or may exceed, its soft output buffer limit.</summary>
     public void Add(ClientConnection client) => _clients.Add(client);
 
-    /// <summary>Tracks all clients after the limits have changed, because any of them may now exceed its limit.</summary>
+    /// <summary>Tracks all clients after the output buffer limits have changed, because any client may now exceed its limit.</summary>
     public void AddAll(KeyspaceTurn turn)
     {
         foreach (var session in turn.Engine.Sessions.All)

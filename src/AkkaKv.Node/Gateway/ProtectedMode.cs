@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Gateway;
 /// </summary>
 internal static class ProtectedMode
 {
-    /// <summary>The error sent to a refused client.</summary>
+    /// <summary>The error sent to a client that protected mode refuses.</summary>
     public static ReadOnlySpan<byte> Refusal =>
         "-DENIED AkkaKv is running in protected mode because protected mode is enabled and no password is set. In this mode connections are only accepted "u8
             + "from the loopback interface. Set akkakv.gateway.password, or name the address to serve in akkakv.gateway.host, "u8

@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Gateway;
 /// <summary>A refused client of the TLS port. It gets the error after the handshake, and is then disconnected.</summary>
 internal sealed class RefusedClient(ConnectedSocket socket, TrafficCounters traffic, IMailbox gateway) : TcpConnection(socket, traffic)
 {
-    /// <summary>Sends the reply and ends the connection.</summary>
+    /// <summary>Sends the error reply to the refused client and closes the connection.</summary>
     public void Refuse(ReadOnlySpan<byte> reply)
     {
         var output = new OutputBuffer();

@@ -17,24 +17,24 @@ namespace AkkaKv.Node.Gateway;
 /// </remarks>
 internal sealed class RequestRound
 {
-    /// <summary>With more batches, the first buffers would drop out of the CPU caches before they are used.</summary>
+    /// <summary>The most request batches per round. With more, the first buffers would drop out of the CPU caches before they are used.</summary>
     private const int BatchesMax = KeyPrefetch.KeysMax;
 
     private const int RequestsMax = 512;
 
-    /// <summary>After this time the replies are sent, and other keyspace messages run before the remaining batches.</summary>
+    /// <summary>The longest duration of a round. After this time the replies are sent, and other keyspace messages run before the remaining batches.</summary>
     private const long DurationMaxMs = 5;
 
     private readonly INetwork _network;
     private readonly IMailbox _keyspace;
     private readonly Action _post;
 
-    // Shared with the socket threads.
+    // The lock that the keyspace shares with the socket threads.
     private readonly Lock _gate = new();
     private readonly Queue<ClientConnection> _arrived = new();
     private volatile int _unpostedRequests;
 
-    // Only the keyspace uses this.
+    // The connections whose batches the keyspace has taken for execution. Only the keyspace uses this queue.
     private readonly Queue<ClientConnection> _taken = new();
 
     public RequestRound(INetwork network, IMailbox keyspace) => (_network, _keyspace, _post) = (network, keyspace, Post);
@@ -43,10 +43,10 @@ internal sealed class RequestRound
     public DeferredReplies Replies { get; } = new();
 
     /// <summary>Whether a batch that the calling thread has just parsed must join a round. It must not overtake batches already in one.</summary>
-    /// <param name="mayWait">Whether it may wait while other sockets are read.</param>
+    /// <param name="mayWait">Whether the request batch may wait while other sockets are read.</param>
     public bool Takes(bool mayWait) => _unpostedRequests > 0 || (mayWait && _network.HasEventsLeft);
 
-    /// <summary>Adds a connection's batch, from any thread. It may be executed before this returns.</summary>
+    /// <summary>Adds a connection's request batch to the round, from any thread. The batch may be executed before this method returns.</summary>
     public void Add(ClientConnection connection, int requests, bool mayWait)
     {
         lock (_gate)
@@ -62,7 +62,7 @@ internal sealed class RequestRound
         }
     }
 
-    /// <summary>In the keyspace, between turns: executes and answers the batches.</summary>
+    /// <summary>Executes and answers the round's request batches. Called in the keyspace, between turns.</summary>
     public void Execute(KeyspaceTurn turn, ITurnRunner turns)
     {
         lock (_gate)
@@ -101,7 +101,7 @@ internal sealed class RequestRound
         }
     }
 
-    /// <summary>If some batches are not posted yet, a socket thread will post them all.</summary>
+    /// <summary>Whether posted batches wait to be executed. If some batches are not posted yet, a socket thread will post them all.</summary>
     private bool HasPostedBatches()
     {
         lock (_gate)

@@ -14,10 +14,10 @@ internal static class UnknownOutcomePolicy
 {
     private const string LeaseEnded = "UNKNOWNOUTCOME The command was executed, but this master's lease ended before it could answer";
 
-    /// <summary>Whether the client is disconnected instead of getting errors.</summary>
-    /// <param name="session">The client.</param>
-    /// <param name="requestCount">The number of requests in its batch.</param>
-    /// <param name="endsAnyway">Whether the connection is about to end.</param>
+    /// <summary>Whether a client whose writes have an unknown outcome is disconnected instead of getting errors.</summary>
+    /// <param name="session">The session of the client whose writes have an unknown outcome.</param>
+    /// <param name="requestCount">The number of requests in the client's batch.</param>
+    /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
     public static bool Disconnects(ClientSession session, int requestCount, bool endsAnyway) =>
         session is { LastCommand: { } last, Effects: not RequestEffects.Unrepeatable }
         && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !session.IsRouted && requestCount == 1 && last.MayRevealData));

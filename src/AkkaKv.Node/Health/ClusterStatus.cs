@@ -5,10 +5,10 @@ namespace AkkaKv.Node.Health;
 /// <summary>The state of a cluster or a shard. The numbers are those of the metrics, and the exit codes of <c>akkakv status</c>.</summary>
 public enum HealthLevel
 {
-    /// <summary>Serving, and able to survive the next failure.</summary>
+    /// <summary>The cluster or shard is serving, and can survive the next failure.</summary>
     Healthy,
 
-    /// <summary>Serving, but something has failed or is unknown, or the next failure would cause an outage.</summary>
+    /// <summary>The cluster or shard is serving, but something has failed or is unknown, or the next failure would cause an outage.</summary>
     Degraded,
 
     /// <summary>Some keys cannot be read or written.</summary>
@@ -47,7 +47,7 @@ public sealed record ClusterStatus(
     SpareStatus[] Spares,
     SentinelStatus[] Sentinels, MoveStatus[] Moves, FailoverStatus[] Failovers, EventStatus[] Events, ProcessStatus? Process)
 {
-    /// <summary>A copy for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.</summary>
+    /// <summary>Returns a copy of the status for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.</summary>
     public ClusterStatus Redact()
     {
         var notice = new Problem(
@@ -61,15 +61,15 @@ public sealed record ClusterStatus(
 /// <summary>A current problem and the advice for it. The command has one line for each affected process.</summary>
 public sealed record Problem(string Kind, Severity Severity, string[] Shards, string Text, string Advice, string? Command)
 {
-    /// <summary>The beginning of the text, which names no process.</summary>
+    /// <summary>The beginning of the problem's description, which names no process.</summary>
     [JsonIgnore]
     internal string Headline { get; init; } = "";
 }
 
-/// <summary>Size and load of one master, or of all; null: unknown.</summary>
+/// <summary>The size and load of one master, or of all masters; a null value is unknown.</summary>
 public record Figures(long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? LatencyUs, long? Clients)
 {
-    /// <summary>Figures with all values unknown.</summary>
+    /// <summary>Size and load figures with all values unknown.</summary>
     public static Figures Unknown { get; } = new(null, null, null, null, null, null);
 }
 
@@ -88,7 +88,7 @@ public sealed record ZoneStatus(string Name, int Nodes, int NodesDown, int Maste
 /// <summary>A data node that waits for a shard assignment.</summary>
 public sealed record SpareStatus(string Address, string Zone);
 
-/// <summary>A sentinel. Its address is empty if no other sentinel has ever had contact with it.</summary>
+/// <summary>A sentinel in the cluster status. Its address is empty if no other sentinel has ever had contact with it.</summary>
 public sealed record SentinelStatus(string Name, string Address, string Zone, ProcessState State);
 
 /// <summary>A running slot move between two shards.</summary>
@@ -101,6 +101,6 @@ public sealed record FailoverStatus(
 /// <summary>An event that a sentinel has published.</summary>
 public sealed record EventStatus(long AgoMs, string Name, string Text);
 
-/// <summary>The figures of the data node that answers the status request.</summary>
+/// <summary>The statistics of the data node that answers the status request.</summary>
 public sealed record ProcessStatus(
     long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? Clients, long Hits, long Misses, long UptimeSeconds);

@@ -62,7 +62,7 @@ internal static class Diagnosis
             : $"{serving}, but {reason}.";
     }
 
-    /// <summary>A sum is unknown if any of its parts is. The total memory limit is 0 (none) if any master has no limit.</summary>
+    /// <summary>Adds up the size and load of all shards. A sum is unknown if any of its parts is. The total memory limit is 0 (none) if any master has no limit.</summary>
     private static Figures Sum(ShardStatus[] shards)
     {
         var requests = Total(shard => shard.RequestsPerSecond);

@@ -2,19 +2,19 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>One occurrence of a problem. Those with the same kind, severity, headline and advice become one <see cref="Problem"/>.</summary>
-/// <param name="Kind">A stable name for programs.</param>
-/// <param name="Severity">The effect on the health level.</param>
+/// <summary>One occurrence of a health problem. Findings with the same kind, severity, headline and advice become one <see cref="Problem"/>.</summary>
+/// <param name="Kind">A stable, machine-readable name for the kind of problem.</param>
+/// <param name="Severity">The problem's effect on the health level.</param>
 /// <param name="Headline">A short description of the problem. Like the advice it contains no address, because clients may see both without logging in.</param>
-/// <param name="Advice">The remedy, with the safe option first.</param>
+/// <param name="Advice">The remedy for the problem, with the safe option first.</param>
 internal sealed record Finding(string Kind, Severity Severity, string Headline, string Advice)
 {
     private const int SubjectsMax = 3;
 
-    /// <summary>The affected shard.</summary>
+    /// <summary>The shard that the problem affects.</summary>
     public string? Shard { get; init; }
 
-    /// <summary>The affected process, shard or zone.</summary>
+    /// <summary>The process, shard or zone that the problem affects.</summary>
     public string? Subject { get; init; }
 
     /// <summary>Suggested shell commands. None of them may lose data.</summary>

@@ -67,7 +67,7 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
 
     private Finding? FindBadReplication()
     {
-        // Replicas cannot follow a master that does not serve, which is reported already.
+        // Replicas cannot follow a master that does not serve, and the master's problem is reported already.
         if (node.IsMaster || shard.Master.State != ProcessState.Ok || shard.Master.Info["quorum_serving"] == "0")
         {
             return null;
@@ -104,7 +104,7 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
             : null;
     }
 
-    /// <summary>Open links survive a password change, so nothing else reveals the mismatch before the next failover.</summary>
+    /// <summary>Finds a node whose masterauth is not a password that the node itself accepts. Open links survive a password change, so nothing else reveals the mismatch before the next failover.</summary>
     private Finding? FindLoginMismatch() => shard.IsWatched && Info["masterauth_mismatch"] == "1"
         ? new("login_mismatch", Severity.Degraded, "A data node's masterauth is not a password that it accepts itself, so replication may fail after a "
             + "failover", "Give all nodes the same users and replication.master-password.")

@@ -24,7 +24,7 @@ internal sealed class ObservedCluster
     /// <summary>The sentinels' views. Views from earlier releases are used only if there are no others.</summary>
     public IReadOnlyList<SentinelOutlook> Views { get; }
 
-    /// <summary>The view with the newest slot map; null if no sentinel has answered.</summary>
+    /// <summary>The sentinel view with the newest slot map; null if no sentinel has answered.</summary>
     public SentinelOutlook? Newest { get; }
 
     public IReadOnlyList<ObservedShard> Shards { get; }
@@ -48,9 +48,7 @@ internal sealed class ObservedCluster
 
     private static string KeyOf(PeerOutlook peer) => peer.Id ?? peer.Address;
 
-    /// <summary>
-    /// Picks the median of the views with the newest master, or the worse of two, so that one isolated sentinel does not make a shard look dead.
-    /// </summary>
+    /// <summary>Picks the median of the sentinel views that have the newest master, or the worse of two views, so that one isolated sentinel does not make a shard look dead.</summary>
     private ObservedShard Choose(IEnumerable<MasterOutlook> views)
     {
         var ranked = views.GroupBy(view => view.Epoch).MaxBy(group => group.Key)!.Select(view => new ObservedShard(view))

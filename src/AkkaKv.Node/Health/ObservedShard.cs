@@ -42,7 +42,7 @@ internal sealed class ObservedShard
 
     public int Majority => (Members.Count / 2) + 1;
 
-    /// <summary>Whether this is a sentinel's view.</summary>
+    /// <summary>Whether this view of the shard comes from a sentinel, not from the data node itself.</summary>
     public bool IsWatched => Seen.Sentinels.Length > 0;
 
     /// <summary>Whether the view has the nodes' INFO, which sentinels of earlier releases do not send.</summary>

@@ -75,7 +75,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             };
         }
 
-        // A serving master brings the others up to date by itself, and a node that is loading may turn out to have all writes.
+        // A serving master brings the other members up to date by itself, and a node that is loading may turn out to have all writes.
         var whole = running.Count(node => node.Quorum is { IsWhole: true } or { IsLoading: true });
         if (!shard.Seen.HasPast || whole >= shard.Majority || Master.Info["quorum_serving"] == "1")
         {
@@ -123,7 +123,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             return new("no_failover", Severity.Degraded, "The master reaches only a bare majority of its data nodes", "Check the network between them.");
         }
 
-        // This happens, for example, when all sentinels answer this node but cannot reach each other.
+        // A sentinel reports a quorum problem although enough sentinels run, for example when all answer this node but cannot reach each other.
         return shard.Seen.QuorumProblem.Length > 0 && cluster.CountSpareVotes(shard) >= 0
             ? new("no_failover", Severity.Degraded, "The sentinels say that they could not replace the master",
                 "Check the network between them. The command shows their reason.")

@@ -5,8 +5,8 @@ namespace AkkaKv.Node.Health;
 
 /// <summary>The input of a <see cref="Diagnosis"/>.</summary>
 /// <param name="Name">The name of the process that answers the status request.</param>
-/// <param name="NowUnixMs">The process's current time.</param>
-/// <param name="Own">The process's own report.</param>
+/// <param name="NowUnixMs">The current time of the process that answers the status request, in Unix milliseconds.</param>
+/// <param name="Own">The report of the process that answers the status request.</param>
 /// <param name="Views">The views of the sentinels that answered.</param>
 internal sealed record StatusFacts(string Name, long NowUnixMs, NodeReport Own, IReadOnlyList<SentinelOutlook> Views)
 {

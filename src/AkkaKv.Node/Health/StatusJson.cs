@@ -19,7 +19,7 @@ public static class StatusJson
     /// <summary>Serialises the status as one line of JSON.</summary>
     public static string Write(ClusterStatus status) => JsonSerializer.Serialize(status, Types.ClusterStatus);
 
-    /// <summary>Parses a status document; null if the text is not one.</summary>
+    /// <summary>Parses a JSON status document; null if the text is not a status document.</summary>
     public static ClusterStatus? TryRead(string json)
     {
         try

@@ -22,7 +22,7 @@ internal sealed class ClusterIdGuard(ILog log)
     /// <param name="peer">The kind of peer: sentinel or replica.</param>
     /// <param name="address">The peer's address.</param>
     /// <param name="clusterId">The cluster id that the peer claims.</param>
-    /// <param name="now">Monotonic milliseconds.</param>
+    /// <param name="now">The current monotonic time in milliseconds.</param>
     public string? Refusal(string peer, string address, string clusterId, long now)
     {
         if (ClusterIds.Match(ClusterId, clusterId))

@@ -10,24 +10,24 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Identity;
 
 /// <summary>The file of a process's <see cref="ClusterRecord"/>, in its own directory.</summary>
-/// <param name="disk">The disk.</param>
-/// <param name="directory">The directory.</param>
+/// <param name="disk">The disk that holds cluster.json.</param>
+/// <param name="directory">The directory that holds cluster.json.</param>
 internal sealed class ClusterRecordFile(IDisk disk, string directory)
 {
-    /// <summary>The file's name.</summary>
+    /// <summary>The name of the cluster record's file.</summary>
     public const string Name = "cluster.json";
 
     private readonly StateFile _file = new(disk, directory, Name);
 
-    /// <summary>The file's path.</summary>
+    /// <summary>The path of the cluster record's file.</summary>
     public string FilePath => _file.FilePath;
 
-    /// <summary>Reads the record.</summary>
+    /// <summary>Reads the cluster record from cluster.json.</summary>
     /// <param name="membership">
     /// The cluster that redis-cli has added the node to, if any. The id is derived from that cluster's random secret, which never changes. A record with a
     /// different id is left over from before the operator removed the node's cluster-config-file, which is how a new cluster is formed in Redis.
     /// </param>
-    /// <exception cref="NodeStartException">The file is damaged or cannot be read.</exception>
+    /// <exception cref="NodeStartException">The file cluster.json is damaged or cannot be read.</exception>
     public ClusterRecord Read(ClusterMembership? membership)
     {
         try
@@ -50,7 +50,7 @@ internal sealed class ClusterRecordFile(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Replaces the record durably. Returns an error text, or null.</summary>
+    /// <summary>Replaces the cluster record durably. Returns an error text, or null.</summary>
     public string? Write(ClusterRecord record)
     {
         try

@@ -28,8 +28,8 @@ internal sealed class ClusterRecordKeeper
     private bool _isFailing;
     private long _refusedVersion;
 
-    /// <summary>Reads the process's record.</summary>
-    /// <exception cref="Composition.NodeStartException">The file is damaged or cannot be read.</exception>
+    /// <summary>Reads the process's cluster record from its directory.</summary>
+    /// <exception cref="Composition.NodeStartException">The file cluster.json is damaged or cannot be read.</exception>
     public ClusterRecordKeeper(NodeSettings settings, ITurnScheduler turns, Machine machine, ILog log)
     {
         (_turns, _machine, _log) = (turns, machine, log);
@@ -50,26 +50,26 @@ internal sealed class ClusterRecordKeeper
         }
     }
 
-    /// <summary>Raised when a write of the file has ended.</summary>
+    /// <summary>Raised when a write of cluster.json has ended.</summary>
     public event Action? Saved;
 
-    /// <summary>The current record, which may not be on disk yet.</summary>
+    /// <summary>The current cluster record, which may not be on disk yet.</summary>
     public ClusterRecord Record { get; private set; }
 
-    /// <summary>The update to send to this process's keyspace and sentinel.</summary>
+    /// <summary>The cluster record update to send to this process's keyspace and sentinel.</summary>
     public ClusterRecordUpdate Update => new(Record.ClusterId, _durable.Map?.Version ?? 0, Foreign);
 
     /// <summary>The other processes that have announced another cluster's id.</summary>
     public ForeignNodes Foreign { get; private set; } = ForeignNodes.None;
 
-    /// <summary>Whether the id has yet to be learned.</summary>
+    /// <summary>Whether the cluster id has yet to be learned.</summary>
     public bool IsPending => Record.ClusterId == ClusterIds.Pending;
 
     /// <summary>Whether a node with these settings keeps a cluster record. A router does not, because it has no directory.</summary>
     public static bool IsKeptBy([NotNullWhen(true)] NodeSettings? settings) =>
         settings is not null && (settings.Has(RoleSet.Data) || settings.Has(RoleSet.Sentinel));
 
-    /// <summary>Waits for a running write, because the directory may be moved aside or reopened next.</summary>
+    /// <summary>Waits for a running write of cluster.json, because the directory may be moved aside or reopened next.</summary>
     public void Close() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
 
     /// <summary>Adds the recorded cluster id and slot map version to an announcement.</summary>
@@ -99,14 +99,14 @@ internal sealed class ClusterRecordKeeper
         }
     }
 
-    /// <summary>The process at this address has left or was replaced.</summary>
+    /// <summary>Stops treating an address as another cluster's, because the process there has left or was replaced.</summary>
     public void Forget(HostPort address) => Foreign = Foreign.With(address, isForeign: false);
 
     /// <summary>Resolves a pending cluster id and retries failed writes. Called every second.</summary>
     /// <param name="knowsSlots">
     /// Whether the sentinels have agreed on a slot map. A new id is created only after that, because the map in turn waits for the data nodes of all shards.
     /// </param>
-    /// <param name="now">Monotonic milliseconds.</param>
+    /// <param name="now">The current monotonic time in milliseconds.</param>
     public void Tick(bool knowsSlots, long now)
     {
         if (IsPending && _choice is { } choice)
@@ -223,7 +223,7 @@ internal sealed class ClusterRecordKeeper
         });
     }
 
-    /// <summary>After a failure the next <see cref="Tick"/> tries again.</summary>
+    /// <summary>Handles the end of a write of cluster.json. After a failure the next <see cref="Tick"/> tries again.</summary>
     private void OnWritten(ClusterRecord record, string? problem)
     {
         _isWriting = false;

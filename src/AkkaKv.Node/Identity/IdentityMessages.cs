@@ -7,22 +7,22 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Identity;
 
 /// <summary>The processes that know this cluster's secret and have another cluster's id. Their messages are dropped.</summary>
-/// <param name="Addresses">Their addresses.</param>
+/// <param name="Addresses">The addresses of the processes that have another cluster's id.</param>
 internal sealed record ForeignNodes(ImmutableHashSet<HostPort> Addresses)
 {
-    /// <summary>The empty set.</summary>
+    /// <summary>The empty set of processes from other clusters.</summary>
     public static readonly ForeignNodes None = new([]);
 
     /// <summary>Whether the process at this address belongs to another cluster.</summary>
     public bool Has(HostPort address) => !Addresses.IsEmpty && Addresses.Contains(address);
 
-    /// <summary>A copy with this address added or removed.</summary>
+    /// <summary>Returns a copy of the set of foreign nodes with the given address added or removed.</summary>
     public ForeignNodes With(HostPort address, bool isForeign) =>
         Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
 }
 
 /// <summary>An update of the cluster record, from the node's actor to the keyspace and the sentinel of the same process.</summary>
-/// <param name="ClusterId">See <see cref="Slots.ClusterIds"/>.</param>
+/// <param name="ClusterId">The cluster id that this node claims; see <see cref="Slots.ClusterIds"/>.</param>
 /// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
 /// <param name="Foreign">The processes whose messages must be dropped.</param>
 internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, ForeignNodes Foreign) : IKeyspaceWork

@@ -8,6 +8,6 @@ namespace AkkaKv.Node.LifeCycle;
 /// <param name="Shard">The new shard; null if the node is released.</param>
 public sealed record AssignmentChange(DeclaredShard? Shard)
 {
-    /// <summary>Whether an operator requested the change, rather than the sentinels.</summary>
+    /// <summary>Whether an operator requested the change of shard assignment, rather than the sentinels.</summary>
     public bool IsByOperator { get; init; }
 }

@@ -21,13 +21,13 @@ internal interface INodeActors
     /// <summary>Starts the actors and opens their ports. It may throw instead of calling <paramref name="failed"/>.</summary>
     void Start(Action listening, Action<Exception> failed);
 
-    /// <summary>Waits until the data are loaded, if there are any.</summary>
+    /// <summary>Waits until the node's data are loaded, if the node has the data role.</summary>
     void AwaitData(Action loaded, Action<Exception> failed);
 
     /// <summary>Starts the warm-up work that had to wait for the data.</summary>
     void WarmUp();
 
-    /// <summary>Waits until the sentinels allow the node to stop. This takes time only if they assign the shards.</summary>
+    /// <summary>Waits until the sentinels allow the node to stop. The wait takes time only if the sentinels assign the shards.</summary>
     void AskToLeave(Action<LeaveVerdict> answered);
 
     /// <summary>Asks whether the node is a master with a replica that could take over.</summary>

@@ -16,19 +16,17 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     /// </summary>
     private static readonly TimeSpan HandoverGrace = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>
-    /// The drain timeout after the keyspace has saved. It answers nothing more then, so the router in its process may wait for replies that never come.
-    /// </summary>
+    /// <summary>The router's drain timeout after the keyspace has saved. The keyspace answers nothing more then, so the router in its process may wait for replies that never come.</summary>
     private static readonly TimeSpan DrainAfterSaveMax = TimeSpan.FromSeconds(1);
 
     private volatile NodeState _state;
     private NodeStopResult _outcome = new();
     private IDisposable? _timer;
 
-    /// <summary>Incremented with each state and each wait, so that answers and timeouts of earlier ones are ignored.</summary>
+    /// <summary>A counter incremented with each state and each wait, so that answers and timeouts of earlier steps are ignored.</summary>
     private int _step;
 
-    /// <summary>The current state. Safe from any thread.</summary>
+    /// <summary>The node's current life cycle state. Safe from any thread.</summary>
     public NodeState State => _state;
 
     private bool IsStopping => _state >= NodeState.Draining;
@@ -46,7 +44,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     }
 
     /// <summary>Stops the node unless data would be lost. A node that has not finished starting has none to lose.</summary>
-    /// <param name="isInterrupt">SIGINT; otherwise SIGTERM. Redis's parameters may give them different meanings.</param>
+    /// <param name="isInterrupt">True for SIGINT, false for SIGTERM. Redis's parameters may give the two signals different meanings.</param>
     public void Signal(bool isInterrupt)
     {
         if (_state < NodeState.Serving || !parts.HasData)

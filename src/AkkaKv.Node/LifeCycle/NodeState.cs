@@ -16,16 +16,16 @@ namespace AkkaKv.Node.LifeCycle;
 /// </remarks>
 public enum NodeState
 {
-    /// <summary>Nothing runs yet.</summary>
+    /// <summary>The node is created but not started.</summary>
     Created,
 
-    /// <summary>Actors start and open their ports.</summary>
+    /// <summary>The node's actors start and open their ports.</summary>
     Starting,
 
     /// <summary>The data are being loaded. Clients are answered LOADING.</summary>
     Loading,
 
-    /// <summary>Clients are served.</summary>
+    /// <summary>The node serves clients.</summary>
     Serving,
 
     /// <summary>After a signal, the node waits until other nodes have any data that only its shard holds.</summary>
@@ -34,7 +34,7 @@ public enum NodeState
     /// <summary>After a signal, a master lets a replica take over.</summary>
     HandingOver,
 
-    /// <summary>After a signal, the data are saved. If that fails the node keeps serving.</summary>
+    /// <summary>After a signal, the node saves its data. If saving fails, the node keeps serving.</summary>
     Saving,
 
     /// <summary>The stop can no longer be refused. The router answers pending requests and closes its client connections.</summary>
@@ -46,10 +46,10 @@ public enum NodeState
     /// <summary>The data are saved while everything else still runs, so that replicas receive the end of the stream.</summary>
     FinalSave,
 
-    /// <summary>The actor systems end.</summary>
+    /// <summary>The node's actor systems are terminating.</summary>
     Terminating,
 
-    /// <summary>Nothing runs any more.</summary>
+    /// <summary>The node has stopped completely.</summary>
     Stopped,
 }
 

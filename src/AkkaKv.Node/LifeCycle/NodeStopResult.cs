@@ -11,7 +11,7 @@ public sealed record NodeStopResult
     /// <summary>The manually created cluster that the node was added to; the node must restart.</summary>
     public ClusterMembership? Membership { get; init; }
 
-    /// <summary>Why data were lost; null if none were.</summary>
+    /// <summary>Why data were lost when the node stopped; null if none were.</summary>
     public string? Unsaved { get; init; }
 
     /// <summary>The error that ended the node: a <see cref="NodeStartException"/> if it cannot run as configured, otherwise a defect.</summary>

@@ -15,11 +15,11 @@ internal static class OpenFileLimit
     public const int Reserved = 256;
 
     /// <summary>The <c>maxclients</c> to start with: <paramref name="wanted"/>, or less if there are too few descriptors.</summary>
-    /// <param name="process">The process whose limit counts.</param>
-    /// <param name="wanted">The configured limit.</param>
-    /// <param name="log">Gets a warning if the limit is lowered.</param>
+    /// <param name="process">The process whose file descriptor limit applies.</param>
+    /// <param name="wanted">The configured <c>maxclients</c> value.</param>
+    /// <param name="log">The log, which gets a warning if <c>maxclients</c> is lowered.</param>
     /// <param name="socketsPerClient">Descriptors per client. A router also needs a connection to the master for each client.</param>
-    /// <exception cref="NodeStartException">There is no descriptor for a client.</exception>
+    /// <exception cref="NodeStartException">The file descriptor limit leaves no descriptor for a client.</exception>
     public static int FitAtStart(IProcess process, int wanted, ILog log, int socketsPerClient = 1)
     {
         var descriptors = DescriptorsFor(process, wanted * socketsPerClient);

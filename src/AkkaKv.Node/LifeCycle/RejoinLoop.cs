@@ -12,11 +12,11 @@ internal sealed class RejoinLoop(IClusterActorSystem parts, SerialQueue queue, I
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Changes when an attempt is over, so that its remaining callbacks are ignored.</summary>
+    /// <summary>The number of the current attempt to join. It changes when an attempt is over, so that the attempt's remaining callbacks are ignored.</summary>
     private int _attempt;
     private bool _isStopped;
 
-    /// <summary>Begins to watch the first actor system.</summary>
+    /// <summary>Begins to watch the node's first cluster actor system, in order to rejoin when it ends.</summary>
     public void Start() => Watch();
 
     /// <summary>Leaves the cluster and does not join again.</summary>

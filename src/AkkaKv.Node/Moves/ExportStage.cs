@@ -1,44 +1,44 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>The stages of a move at its source, in the order in which they are reached. <see cref="ExportState"/> has the transitions.</summary>
+/// <summary>The stages of a slot move at its source, in the order in which they are reached. <see cref="ExportState"/> has the transitions.</summary>
 internal enum ExportStage
 {
-    /// <summary>Waits until this master serves.</summary>
+    /// <summary>The slot move waits until its source master serves.</summary>
     Starting,
 
-    /// <summary>Asks the sentinels to record the move in the slot map.</summary>
+    /// <summary>The source asks the sentinels to record the slot move in the slot map.</summary>
     Announcing,
 
-    /// <summary>Connects to the target, or waits before it tries again.</summary>
+    /// <summary>The source connects to the slot move's target, or waits before it tries again.</summary>
     Connecting,
 
-    /// <summary>The target removes keys left by an earlier attempt.</summary>
+    /// <summary>The slot move's target removes keys left by an earlier attempt.</summary>
     Clearing,
 
-    /// <summary>Asks the target whether it serves, and how much room it has.</summary>
+    /// <summary>The source asks the slot move's target whether it serves, and how much free memory it has.</summary>
     Checking,
 
-    /// <summary>Measures the slots, because the target has no room for all of this node's data.</summary>
+    /// <summary>The source measures the size of the moving slots, because the target has no room for all of the source's data.</summary>
     Measuring,
 
-    /// <summary>Sends a snapshot of the keys.</summary>
+    /// <summary>The source sends the target a snapshot of the moving slots' keys.</summary>
     Copying,
 
-    /// <summary>Sends the writes since the snapshot, until the target has nearly caught up.</summary>
+    /// <summary>The source sends the writes made since the snapshot, until the target has nearly caught up.</summary>
     Following,
 
-    /// <summary>Requests are held until a replica of the target has caught up.</summary>
+    /// <summary>Requests for the moving slots are held until a replica of the target has caught up.</summary>
     AwaitingReplica,
 
-    /// <summary>Requests are held until the target confirms the end of the import.</summary>
+    /// <summary>Requests for the moving slots are held until the target confirms the end of the import.</summary>
     HandingOver,
 
-    /// <summary>Asks the sentinels to give the slots to the target. From here on only they know which shard owns them.</summary>
+    /// <summary>The source asks the sentinels to give the slots to the target. From here on only the sentinels know which shard owns the slots.</summary>
     Deciding,
 
-    /// <summary>Asks the sentinels to remove the move from the slot map.</summary>
+    /// <summary>The source asks the sentinels to remove the slot move from the slot map.</summary>
     Cancelling,
 
-    /// <summary>The move has ended.</summary>
+    /// <summary>The slot move has ended.</summary>
     Over,
 }

@@ -2,7 +2,7 @@ using static AkkaKv.Node.Moves.ExportStage;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>The state machine of a move at its source. It does no I/O; <see cref="SlotTransfer"/> and <see cref="TransferAttempt"/> drive it.</summary>
+/// <summary>The state machine of a slot move at its source. It does no I/O; <see cref="SlotTransfer"/> and <see cref="TransferAttempt"/> drive it.</summary>
 /// <remarks>
 /// <code>
 /// Starting → Announcing → Connecting → Clearing → Checking → [Measuring] → Copying → Following ⇄ [AwaitingReplica] → HandingOver → Deciding → Over
@@ -13,13 +13,13 @@ namespace AkkaKv.Node.Moves;
 /// </code>
 /// Time is monotonic milliseconds.
 /// </remarks>
-/// <param name="startedAt">When the move began.</param>
+/// <param name="startedAt">When the slot move began, in monotonic milliseconds.</param>
 internal sealed class ExportState(long startedAt)
 {
-    /// <summary>The current stage.</summary>
+    /// <summary>The slot move's current stage.</summary>
     public ExportStage Stage { get; private set; }
 
-    /// <summary>When to try again, and when to give up.</summary>
+    /// <summary>Decides when the slot move is retried, and when it is abandoned.</summary>
     public MoveProgress Progress { get; } = new(startedAt);
 
     /// <summary>
@@ -42,8 +42,8 @@ internal sealed class ExportState(long startedAt)
         _ => Outcome switch { MoveOutcome.Succeeded => "success", MoveOutcome.Cancelled => "cancelled", _ => "failed" },
     };
 
-    /// <summary>Goes to a stage on the way to the handover.</summary>
-    /// <exception cref="InvalidOperationException">The diagram has no such transition.</exception>
+    /// <summary>Advances the slot move to a stage on the way to the handover.</summary>
+    /// <exception cref="InvalidOperationException">The slot move cannot go from its current stage to the requested stage.</exception>
     public void Enter(ExportStage next, long now) => Go(next, now, isLegal: next switch
     {
         Announcing => Stage is Starting,
@@ -59,8 +59,8 @@ internal sealed class ExportState(long startedAt)
         _ => false,
     });
 
-    /// <summary>Abandons the move. It ends at once unless it is known to be recorded in the slot map.</summary>
-    /// <exception cref="InvalidOperationException">The move was already abandoned.</exception>
+    /// <summary>Abandons the slot move. The move ends at once unless it is known to be recorded in the slot map.</summary>
+    /// <exception cref="InvalidOperationException">The slot move was already abandoned.</exception>
     public void GiveUp(MoveOutcome outcome, long now)
     {
         Go(Stage <= Announcing ? Over : Cancelling, now, isLegal: Stage <= Deciding && outcome is not MoveOutcome.Succeeded);
@@ -68,7 +68,7 @@ internal sealed class ExportState(long startedAt)
     }
 
     /// <summary>Ends the move. It can succeed only after the sentinels were asked to complete it, even if a cancellation followed too late.</summary>
-    /// <exception cref="InvalidOperationException">The move is already over, or cannot have succeeded.</exception>
+    /// <exception cref="InvalidOperationException">The slot move is already over, or cannot have succeeded.</exception>
     public void End(MoveOutcome outcome, long now)
     {
         Go(Over, now, isLegal: outcome is MoveOutcome.Succeeded ? Stage is Deciding or Cancelling : Stage is not Over);

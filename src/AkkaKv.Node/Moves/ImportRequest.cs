@@ -23,14 +23,14 @@ internal sealed class ImportRequest
     private bool _isCancelWanted;
     private long _askAt;
 
-    /// <summary>Sends the request. It is never repeated, because a source that accepted it may already have finished or cancelled the move.</summary>
+    /// <summary>Asks the source to start the slot move. The request is never repeated, because a source that accepted it may already have finished or cancelled the move.</summary>
     public ImportRequest(MoveHost host, SlotMigrationTask task)
     {
         (_host, _task) = (host, task);
         Call(OnRequested, [["CLUSTER", "EXPORTSLOTS", task.Id, task.To, .. task.Slots.SelectMany(range => (string[])[$"{range.First}", $"{range.Last}"])]]);
     }
 
-    /// <summary>The task's status, for operators.</summary>
+    /// <summary>The slot import task's status, for operators.</summary>
     public SlotMigrationTask Report =>
         !IsOver && IsMoving ? _task with { State = _host.Cluster.Holds(_task.Slots[0].First) ? "takeover" : "streaming-buffer" } : _task;
 
@@ -51,7 +51,7 @@ internal sealed class ImportRequest
         return true;
     }
 
-    /// <summary>Updates the task's state. Called several times a second, and when the slot map changes.</summary>
+    /// <summary>Updates the slot import task's state. Called several times a second, and when the slot map changes.</summary>
     public void Poll()
     {
         if (IsOver || _host.Cluster.View.Map is not { } map)

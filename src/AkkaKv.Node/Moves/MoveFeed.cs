@@ -36,7 +36,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     private long _dumped;
     private bool _hasSentIndexes;
 
-    /// <summary>The number of commands up to the last one of the copy. Each copy command may carry hundreds of keys or elements.</summary>
+    /// <summary>The number of commands sent up to and including the last command of the key copy. Each copy command may carry hundreds of keys or elements.</summary>
     private long _sentWithCopy;
 
     /// <summary>Commands that the target had not answered at the last <see cref="TakeReplies"/>.</summary>
@@ -45,50 +45,50 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     /// <summary>Commands that the target has yet to execute, sent or not.</summary>
     public long Backlog => Unanswered + _stream!.CommandCount - _streamed;
 
-    /// <summary>The reply to the last <see cref="Ask"/>, as RESP, once nothing is <see cref="Unanswered"/>.</summary>
+    /// <summary>The target's reply to the last <see cref="Ask"/>, as RESP; valid once <see cref="Unanswered"/> is 0.</summary>
     public string Answer => link.Replies.Kept;
 
-    /// <summary>Bytes waiting to be sent.</summary>
+    /// <summary>The bytes that wait to be sent to the slot move's target.</summary>
     public long UnsentBytes => (_stream?.Output.Length ?? 0) + link.UnsentBytes;
 
-    /// <summary>Keys that were copied so far.</summary>
+    /// <summary>The number of keys copied to the slot move's target so far.</summary>
     public long KeyCount { get; private set; }
 
-    /// <summary>Whether there are unsent writes.</summary>
+    /// <summary>Whether buffered writes wait to be sent to the slot move's target.</summary>
     public bool HasWrites => _stream is { Output.IsEmpty: false };
 
     /// <summary>Whether the writes to the slots during the copy exceed the buffer limit.</summary>
-    /// <remarks>Writes queued in the connection count too. The copy queued ahead of them does not, because a single value may exceed the limit.</remarks>
+    /// <remarks>Writes queued in the connection count towards the buffer limit too. The copied keys queued ahead of them do not, because a single value may exceed the limit.</remarks>
     public bool IsOverrun => _stream!.Output.Length + Math.Min(link.UnsentBytes, _streamedBytes) > StreamBytesMax(
         host.Engine.Settings.MaxMemory, host.Engine.Server.Facts.SystemMemory);
 
     /// <summary>Whether the target can take more keys now.</summary>
     public bool HasRoom => link.UnsentBytes < UnsentBytesMax && Unanswered < UnansweredMax;
 
-    /// <summary>Whether the target has nearly caught up, so that the rest takes only a moment.</summary>
+    /// <summary>Whether the slot move's target has nearly caught up, so that the remaining writes take only a moment.</summary>
     public bool IsNearlyCaughtUp => _answered >= _sentWithCopy && Unanswered <= UnansweredMaxAtEnd && !HasWrites && link.UnsentBytes < UnsentBytesMax;
 
     /// <summary>The limit on writes buffered while the slots' keys are copied. This memory does not count towards <c>maxmemory</c>.</summary>
-    /// <param name="maxMemory">The setting; 0: no limit.</param>
+    /// <param name="maxMemory">The <c>maxmemory</c> setting; 0 means no limit.</param>
     /// <param name="systemMemory">The memory of the machine, or of the container.</param>
     public static long StreamBytesMax(long maxMemory, long systemMemory) =>
         Math.Clamp((maxMemory > 0 ? Math.Min(maxMemory, systemMemory) : systemMemory) / 4, StreamBytesFloor, StreamBytesCeiling);
 
-    /// <summary>Whether the connection and the copy are still usable; if not, gives the reason.</summary>
+    /// <summary>Whether the connection to the slot move's target and the key copy are still usable; if not, gives the reason.</summary>
     public bool IsUsable(out string reason)
     {
         reason = link.IsClosed ? "the connection to the target has ended" : _stream is { IsBroken: true } ? "a database was flushed or swapped meanwhile" : "";
         return reason.Length == 0;
     }
 
-    /// <summary>Counts the replies received. Returns the first error among the new ones, or null.</summary>
+    /// <summary>Counts the replies received from the slot move's target. Returns the first new error, or null.</summary>
     public string? TakeReplies()
     {
         (_answered, var error) = link.Replies.Take();
         return error;
     }
 
-    /// <summary>Sends a request whose reply becomes <see cref="Answer"/>.</summary>
+    /// <summary>Sends the slot move's target a request whose reply becomes <see cref="Answer"/>.</summary>
     public void Ask(params ReadOnlySpan<string> request)
     {
         link.Replies.Keep(_sentCommands + 1);
@@ -101,7 +101,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     /// </summary>
     public void SendProbe() => Send("DEL", _probeKey ??= FindProbeKey());
 
-    /// <summary>Sends a request.</summary>
+    /// <summary>Sends a request to the slot move's target.</summary>
     public void Send(params ReadOnlySpan<string> request)
     {
         var output = new OutputBuffer();
@@ -138,7 +138,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         return true;
     }
 
-    /// <summary>Sends some more keys; true when all have been sent.</summary>
+    /// <summary>Sends the next keys to the slot move's target. Returns true when all keys have been sent.</summary>
     public bool CopySome()
     {
         var dump = _dump!;
@@ -186,13 +186,13 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         SendIndexes();
     }
 
-    /// <summary>Buffers part of this node's propagated writes.</summary>
+    /// <summary>Buffers part of this node's propagated writes for the slot move's target.</summary>
     public void Append(ReadOnlySpan<byte> bytes) => _stream?.Append(bytes);
 
     /// <summary>Marks the end of a propagated command.</summary>
     public void EndOfCommand() => _stream?.EndOfCommand();
 
-    /// <summary>Ends the connection and the copy.</summary>
+    /// <summary>Closes the connection to the slot move's target and stops copying keys.</summary>
     public void Close()
     {
         link.Close();
@@ -238,10 +238,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         }
     }
 
-    /// <summary>
-    /// Sends the search index definitions. The target applies them only if it has no slots, and has dropped its own by then. They are always sent, so that an
-    /// earlier release refuses keys that it would not index.
-    /// </summary>
+    /// <summary>Sends the search index definitions. The target applies them only if it has no slots, and has dropped its own indexes by then. The definitions are always sent, so that an earlier release refuses keys that it would not index.</summary>
     private void SendIndexes()
     {
         var indexes = IndexSet.Of(host.Engine.Indexes.GetDefinitionRequests());

@@ -19,7 +19,7 @@ internal sealed class MoveHost(DataNodeContext context, CommandEngine engine, Re
 
     public TrafficCounters Traffic => context.Traffic;
 
-    /// <summary>Runs work on the keyspace's turn.</summary>
+    /// <summary>The mailbox through which slot moves run work on the keyspace's turn.</summary>
     public IMailbox Keyspace => context.Shell.Keyspace;
 
     public CommandEngine Engine => engine;
@@ -27,7 +27,7 @@ internal sealed class MoveHost(DataNodeContext context, CommandEngine engine, Re
     /// <summary>The shards and their slots. Only a node of a cluster moves slots.</summary>
     public ClusterState Cluster => engine.Cluster!;
 
-    /// <summary>The node's propagated writes.</summary>
+    /// <summary>The streams that receive the node's propagated writes.</summary>
     public WriteStreams Streams => streams;
 
     /// <summary>The node's part in the quorum of its shard.</summary>
@@ -39,10 +39,10 @@ internal sealed class MoveHost(DataNodeContext context, CommandEngine engine, Re
         : !Quorum.IsOn ? 0
         : Quorum.AnswerableOffset >= 0 ? Quorum.MemberState.Epoch : null;
 
-    /// <summary>Monotonic milliseconds.</summary>
+    /// <summary>The current monotonic time in milliseconds.</summary>
     public long Now => context.MonotonicMs;
 
-    /// <summary>The time, Unix milliseconds.</summary>
+    /// <summary>The current time in Unix milliseconds.</summary>
     public long NowMs => Engine.Server.UnixTimeMicroseconds / 1000;
 
     /// <summary>The certificates for links to other nodes; null: without TLS.</summary>

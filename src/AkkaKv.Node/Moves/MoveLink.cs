@@ -3,12 +3,12 @@ using AkkaKv.Network;
 namespace AkkaKv.Node.Moves;
 
 /// <summary>The connection from the source of a slot move to its target.</summary>
-/// <param name="connected">The socket.</param>
-/// <param name="traffic">Counts its bytes.</param>
+/// <param name="connected">The socket connected to the slot move's target.</param>
+/// <param name="traffic">Counts the bytes sent and received on the slot move's connection.</param>
 /// <param name="changed">Called on any thread when replies arrive, the send queue drains, or the connection closes.</param>
 internal sealed class MoveLink(ConnectedSocket connected, TrafficCounters traffic, Action changed) : TcpConnection(connected, traffic)
 {
-    /// <summary>The target's replies.</summary>
+    /// <summary>The replies of the slot move's target.</summary>
     public MoveReplies Replies { get; } = new();
 
     /// <inheritdoc/>

@@ -1,11 +1,11 @@
 namespace AkkaKv.Node.Moves;
 
 /// <summary>Decides when a move is retried and when it is abandoned. An attempt that gets no further than an earlier one does not count as progress.</summary>
-/// <remarks>Time is monotonic milliseconds.</remarks>
-/// <param name="startedAt">When the move began.</param>
+/// <remarks>All times of a slot move's progress are monotonic milliseconds.</remarks>
+/// <param name="startedAt">When the slot move began, in monotonic milliseconds.</param>
 internal sealed class MoveProgress(long startedAt)
 {
-    /// <summary>How long a move may go without progress.</summary>
+    /// <summary>How long a slot move may go without progress.</summary>
     public const long StallTimeoutMs = 30_000;
 
     private const long RetryDelayMinMs = 100;
@@ -16,16 +16,16 @@ internal sealed class MoveProgress(long startedAt)
     private long _furthestAt = startedAt;
     private long _retryDelayMs = RetryDelayMinMs;
 
-    /// <summary>When the current attempt last made progress.</summary>
+    /// <summary>When the current slot transfer attempt last made progress.</summary>
     public long ActiveAt { get; private set; } = startedAt;
 
-    /// <summary>Whether the current attempt has been stuck for too long.</summary>
+    /// <summary>Whether the current slot transfer attempt has been stuck for too long.</summary>
     public bool IsStalled(long now) => now - ActiveAt >= StallTimeoutMs;
 
-    /// <summary>The attempt has done work that cannot be counted, such as scanning keys of other slots.</summary>
+    /// <summary>Records that the slot transfer attempt has done work that cannot be counted, such as scanning keys of other slots.</summary>
     public void Worked(long now) => ActiveAt = now;
 
-    /// <summary>Records the attempt's progress, which is compared by stage first and then by amount.</summary>
+    /// <summary>Records a slot transfer attempt's progress, which is compared by stage first and then by amount.</summary>
     public void Reached(int stage, long amount, long now)
     {
         var point = (stage, amount);
@@ -40,7 +40,7 @@ internal sealed class MoveProgress(long startedAt)
         }
     }
 
-    /// <summary>Records a failed attempt. Returns the delay before the next one, or null to give up.</summary>
+    /// <summary>Records a failed slot transfer attempt. Returns the delay before the next attempt, or null to give up.</summary>
     public long? Failed(long now)
     {
         if (now - _furthestAt >= StallTimeoutMs)

@@ -33,7 +33,7 @@ internal sealed class MoveReplies
         }
     }
 
-    /// <summary>The first replies answer this many AUTH commands, of which only one has to succeed.</summary>
+    /// <summary>Declares how many of the first replies answer AUTH commands, of which only one has to succeed.</summary>
     public void ExpectLogins(int count)
     {
         lock (_lock)
@@ -63,7 +63,7 @@ internal sealed class MoveReplies
         }
     }
 
-    /// <summary>Reads the received bytes; false if they are not RESP.</summary>
+    /// <summary>Parses the bytes received from the slot move's target; false if they are not RESP.</summary>
     public bool Read(ReadOnlySpan<byte> bytes, ref int position)
     {
         lock (_lock)

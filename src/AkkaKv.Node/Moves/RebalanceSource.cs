@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Moves;
 
 /// <summary>A master's part in rebalancing: picks the slots that make up the share of its load that the sentinels want moved.</summary>
-/// <param name="host">The node.</param>
+/// <param name="host">The data node's services for slot moves.</param>
 /// <param name="move">Begins to move slots to a shard.</param>
 internal sealed class RebalanceSource(MoveHost host, Action<IReadOnlyList<SlotRange>, string> move)
 {
@@ -16,12 +16,12 @@ internal sealed class RebalanceSource(MoveHost host, Action<IReadOnlyList<SlotRa
     private (RebalanceMove Share, LoadWeights Weights, long MapVersion, long DueAt)? _surveyed;
     private long _indivisibleUntil;
 
-    /// <summary>See <see cref="ShardLoad.IsIndivisible"/>.</summary>
+    /// <summary>Whether this master recently found no slots that it could move; see <see cref="ShardLoad.IsIndivisible"/>.</summary>
     public bool IsIndivisible => Now < _indivisibleUntil;
 
     private long Now => host.Now;
 
-    /// <summary>Handles the sentinels' request to move a share, which was based on this master's current slot map.</summary>
+    /// <summary>Handles the sentinels' request to move a share of this master's load; the request was based on this master's current slot map.</summary>
     public void Give(RebalanceMove share, long mapVersion)
     {
         if (share.Weights is not { } weights)
@@ -37,7 +37,7 @@ internal sealed class RebalanceSource(MoveHost host, Action<IReadOnlyList<SlotRa
         }
     }
 
-    /// <summary>Finishes a running survey. Called several times a second.</summary>
+    /// <summary>Finishes a running count of the commands per slot. Called several times a second.</summary>
     /// <param name="mapVersion">The current slot map version; null if no slots may move now.</param>
     public void Cron(long? mapVersion)
     {

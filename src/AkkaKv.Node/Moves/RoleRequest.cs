@@ -12,7 +12,7 @@ internal static class RoleRequest
 
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Sends the request. Success shows as a role change; a refusal is logged.</summary>
+    /// <summary>Asks the master to hand its role to this replica. Success shows as a role change; a refusal is logged.</summary>
     public static void Send(MoveHost host, ShardNode master, ShardNode self)
     {
         var request = RespRequest.Of(

@@ -13,13 +13,13 @@ internal sealed class SlotChangeRequester(MoveHost host, SlotMove move)
     private SlotChangeKind? _kind;
     private long _repeatAt;
 
-    /// <summary>Whether the last request is to be repeated.</summary>
+    /// <summary>Whether the last request to change the slot map is due to be repeated.</summary>
     public bool IsDue => host.Now >= _repeatAt;
 
     /// <summary>Asks for a change of the newest slot map that this node knows.</summary>
     public void Ask(SlotChangeKind kind)
     {
-        // Stay with the sentinel that made the last change, because it needs one round fewer for the next.
+        // Stay with the sentinel that made the last slot map change, because it needs one consensus round fewer for the next change.
         if (kind == _kind && IsDue)
         {
             _sentinel++;

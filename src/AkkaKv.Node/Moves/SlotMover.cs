@@ -31,12 +31,12 @@ internal sealed class SlotMover
     /// <summary>The tasks of CLUSTER MIGRATION.</summary>
     public SlotTasks Tasks { get; }
 
-    /// <summary>The queued moves, newest first.</summary>
+    /// <summary>The queued slot moves, newest first.</summary>
     public IReadOnlyList<SlotMoveReport> Waiting =>
         [.. _waiting.Select(waiting =>
             new SlotMoveReport(waiting.Move, waiting.AskedAtMs, waiting.AskedAtMs, "connecting", "", 0, 0, 0) { TaskId = waiting.TaskId }).Reverse()];
 
-    /// <summary>The moves that have started, newest first.</summary>
+    /// <summary>The slot moves that have started, newest first.</summary>
     public IReadOnlyList<SlotMoveReport> Reports => [.. _transfers.Select(transfer => transfer.Report).Reverse()];
 
     private long Now => _host.Now;
@@ -133,7 +133,7 @@ internal sealed class SlotMover
         Current?.Cancel();
     }
 
-    /// <summary>Cancels one move. Returns false if it is over, or the sentinels are deciding it.</summary>
+    /// <summary>Cancels one slot move. Returns false if the move is over, or the sentinels are deciding it.</summary>
     public bool Cancel(SlotMove move) =>
         _waiting.RemoveAll(waiting => waiting.Move == move) > 0 || (Current is { } current && current.Move == move && current.Cancel());
 

@@ -35,9 +35,9 @@ internal sealed class SlotTransfer
     private long _pauseMs;
     private bool _isCancelWanted;
 
-    /// <summary>Begins the move, after the command that asked for it.</summary>
-    /// <param name="host">The node.</param>
-    /// <param name="move">The slots and their target.</param>
+    /// <summary>Begins a slot move, after the command that asked for it.</summary>
+    /// <param name="host">The data node's services for slot moves.</param>
+    /// <param name="move">The slots to move and their target shard.</param>
     /// <param name="ended">Called when the move is over and has released its resources.</param>
     public SlotTransfer(MoveHost host, SlotMove move, Action<SlotTransfer> ended)
     {
@@ -49,16 +49,16 @@ internal sealed class SlotTransfer
         _pacer.TickAfter(0);
     }
 
-    /// <summary>The slots and their target.</summary>
+    /// <summary>The slots being moved and their target shard.</summary>
     public SlotMove Move { get; }
 
     /// <inheritdoc cref="SlotMoveReport.TaskId"/>
     public string? TaskId { get; init; }
 
-    /// <summary>The move's outcome; null while it is running.</summary>
+    /// <summary>The slot move's outcome; null while the move is running.</summary>
     public MoveOutcome? Outcome => Stage == Over ? _state.Outcome : null;
 
-    /// <summary>The move's status, for operators.</summary>
+    /// <summary>The slot move's status, for operators.</summary>
     public SlotMoveReport Report => new(
         Move, _createdAtMs, _createdAtMs + _state.Progress.ActiveAt - _startedAt, _state.Name, _state.Outcome?.Reason ?? _state.Problem, _history.KeysSent,
         _attempt?.UnsentBytes ?? 0, _pauseMs)
@@ -71,7 +71,7 @@ internal sealed class SlotTransfer
 
     private long Now => _host.Now;
 
-    /// <summary>An operator cancels the move. Returns false if that is too late, because the sentinels are deciding or the move is ending already.</summary>
+    /// <summary>Cancels the slot move for an operator. Returns false if it is too late, because the sentinels are deciding or the move is ending already.</summary>
     public bool Cancel()
     {
         if (Stage >= Deciding || _isCancelWanted)
@@ -85,7 +85,7 @@ internal sealed class SlotTransfer
         return true;
     }
 
-    /// <summary>Ends the move because the node is no longer a master. The next master cleans up the rest.</summary>
+    /// <summary>Ends the slot move because the node is no longer a master. The shard's next master finishes the cleanup.</summary>
     public void RoleLost() =>
         End(new MoveOutcome.Failed(
             $"this node is no longer the master of its shard{(Stage == Deciding ? "; the sentinels may still complete the move, see CLUSTER SHARDS" : "")}"));
@@ -161,7 +161,7 @@ internal sealed class SlotTransfer
         }
     }
 
-    /// <summary>Whether the move may take a step now. Abandons it if it can never continue.</summary>
+    /// <summary>Whether the slot move may take a step now. Abandons the move if it can never continue.</summary>
     private bool MayContinue()
     {
         if (_isCancelWanted)
@@ -293,7 +293,7 @@ internal sealed class SlotTransfer
         Release(outcome);
     }
 
-    /// <summary>Answers the held requests first; the cleanup can wait for the next turn.</summary>
+    /// <summary>Releases the slot move's resources. Answers the held requests first; the cleanup can wait for the next turn.</summary>
     private void Release(MoveOutcome outcome)
     {
         _host.Engine.Slots.SetOwnMove(null, _host.NowMs);

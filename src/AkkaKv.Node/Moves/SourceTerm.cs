@@ -4,7 +4,7 @@ namespace AkkaKv.Node.Moves;
 /// Ties a slot move to the source master's term. Only a serving master is known to have every acknowledged write, and only within one term is it certain that
 /// no other master has accepted writes since the copy began.
 /// </summary>
-/// <remarks>Time is monotonic milliseconds.</remarks>
+/// <remarks>The times that a slot move's term check uses are monotonic milliseconds.</remarks>
 internal sealed class SourceTerm
 {
     /// <summary>How long a move waits for its master to serve again. A lease that lapses on a busy machine is renewed sooner.</summary>
@@ -17,12 +17,12 @@ internal sealed class SourceTerm
     private long? _term;
     private long? _pausedSince;
 
-    /// <summary>Why the move must be abandoned; null if it may continue.</summary>
+    /// <summary>Why the slot move must be abandoned; null if it may continue.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>Whether the move may take a step now. If not, it waits, unless there is a <see cref="Failure"/>.</summary>
+    /// <summary>Whether the slot move may take a step now. If not, the move waits, unless there is a <see cref="Failure"/>.</summary>
     /// <param name="servingTerm">The term in which the master serves now; null if it is not serving.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="now">The current monotonic time in milliseconds.</param>
     public bool Allows(long? servingTerm, long now)
     {
         if (servingTerm is null)

@@ -14,10 +14,10 @@ internal sealed class TransferAttempt
     private const long StartAgainAfterMs = 10;
     private const long SnapshotAgainAfterMs = 100;
 
-    /// <summary>Time for the target's replica to catch up before writers are held for it again.</summary>
+    /// <summary>How long the target's replica gets to catch up before writers are held again to wait for that replica.</summary>
     private const long ReplicaRestMs = 1_000;
 
-    /// <summary>Time for the target to catch up before writers are throttled, so that the move ends however fast they are.</summary>
+    /// <summary>How long the target gets to catch up before writers are throttled, so that the slot move ends however fast the writers are.</summary>
     private const long CatchUpMs = 200;
     private const long ThrottleMs = 5;
 
@@ -33,7 +33,7 @@ internal sealed class TransferAttempt
     private bool _isStartRefused;
     private bool _isClosed;
 
-    /// <summary>Logs in at the target and asks it to begin the import.</summary>
+    /// <summary>Logs in at the slot move's target and asks the target to begin the import.</summary>
     public TransferAttempt(MoveHost host, SlotMove move, MoveLink link, ExportState state, TransferHistory history, TransferPacer pacer)
     {
         (_host, _move, _state, _history, _pacer) = (host, move, state, history, pacer);
@@ -51,12 +51,12 @@ internal sealed class TransferAttempt
         Enter(Clearing);
     }
 
-    /// <summary>Bytes waiting to be sent.</summary>
+    /// <summary>The bytes that wait to be sent to the slot move's target.</summary>
     public long UnsentBytes => _feed.UnsentBytes;
 
     private long Now => _host.Now;
 
-    /// <summary>Takes the next step if the target is ready for it. Returns null while the attempt goes on.</summary>
+    /// <summary>Takes the slot transfer's next step if the target is ready. Returns null while the attempt goes on.</summary>
     public AttemptResult? Advance()
     {
         // Read replies first: the target may have sent an error before it closed the connection.
@@ -88,10 +88,10 @@ internal sealed class TransferAttempt
         };
     }
 
-    /// <summary>Buffers part of this node's propagated writes.</summary>
+    /// <summary>Buffers part of this node's propagated writes for the slot move's target.</summary>
     public void Append(ReadOnlySpan<byte> bytes) => _feed.Append(bytes);
 
-    /// <summary>The propagated command is complete.</summary>
+    /// <summary>Marks the end of a propagated command.</summary>
     public void EndOfCommand()
     {
         _feed.EndOfCommand();
@@ -101,7 +101,7 @@ internal sealed class TransferAttempt
         }
     }
 
-    /// <summary>Ends the connection and the copy.</summary>
+    /// <summary>Closes the connection to the slot move's target and stops copying keys.</summary>
     public void Close()
     {
         _isClosed = true;
@@ -128,7 +128,7 @@ internal sealed class TransferAttempt
     {
         var reason = $"the target says: {error}";
 
-        // The target does not know of the move yet, or still has keys from an earlier one.
+        // The target does not know of the slot move yet, or still has keys from an earlier move.
         if (_state.Stage == Clearing && error.StartsWith("TRYAGAIN", StringComparison.Ordinal))
         {
             (_state.Problem, _isStartRefused) = (reason, true);
@@ -261,7 +261,7 @@ internal sealed class TransferAttempt
         _history.HeldSince = Now;
         _feed.SendRest();
 
-        // With a quorum, the target's replies prove that a majority has all data. Without one, a replica must confirm it, if there is one.
+        // With a quorum, the target's replies prove that a majority has all data. Without a quorum, a replica of the target must confirm the data, if the target has a replica.
         if (!_target.HasQuorum && _host.Cluster.View.Find(_move.To)?.Replicas.Any(replica => !replica.IsDown) == true)
         {
             _feed.Ask("WAIT", "1", "500");

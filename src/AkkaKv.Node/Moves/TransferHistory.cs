@@ -9,12 +9,12 @@ internal sealed class TransferHistory
     /// <summary>Whether the target has accepted this node's login and had room for the keys.</summary>
     public bool HasPassedChecks { get; set; }
 
-    /// <summary>The earliest time for the handover.</summary>
+    /// <summary>The earliest time at which the moving slots may be handed to the target.</summary>
     public long HandOverFrom { get; set; }
 
-    /// <summary>When requests were last held for a handover.</summary>
+    /// <summary>When requests for the moving slots were last held for a handover.</summary>
     public long HeldSince { get; set; }
 
-    /// <summary>How many keys the latest attempt has sent.</summary>
+    /// <summary>How many keys the slot move's latest attempt has sent.</summary>
     public long KeysSent { get; set; }
 }

@@ -3,16 +3,13 @@ using AkkaKv.Node.DataNode;
 namespace AkkaKv.Node.Moves;
 
 /// <summary>Schedules a move's turns on the keyspace, leaving time for clients between the pieces of a copy.</summary>
-/// <param name="host">The node.</param>
-/// <param name="state">The move's state.</param>
-/// <param name="step">Advances the current attempt.</param>
+/// <param name="host">The data node's services for slot moves.</param>
+/// <param name="state">The slot move's state at its source.</param>
+/// <param name="step">Advances the current slot transfer attempt.</param>
 /// <param name="tick">Checks the move's timeouts, then advances the attempt.</param>
 internal sealed class TransferPacer(MoveHost host, ExportState state, Action step, Action tick) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>
-    /// The pause between two pieces, about as long as one takes. On a small machine, two masters copying at full speed would leave no processor time for
-    /// clients.
-    /// </summary>
+    /// <summary>The pause between two pieces of a key copy, about as long as one piece takes. On a small machine, two masters copying at full speed would leave no processor time for clients.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(1);
 
     private int _isRequested;
@@ -20,7 +17,7 @@ internal sealed class TransferPacer(MoveHost host, ExportState state, Action ste
     private long _latestTickRequest;
     private volatile bool _rests;
 
-    /// <summary>Requests a turn. Safe from any thread.</summary>
+    /// <summary>Requests a keyspace turn for the slot move. Safe from any thread.</summary>
     /// <remarks>
     /// A worker posts the message, because the posting thread executes everything in the mailbox, which would keep a socket thread from its other clients.
     /// </remarks>

@@ -9,7 +9,7 @@ public sealed class InfoLines
 {
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
 
-    /// <summary>Reads the text.</summary>
+    /// <summary>Parses the text of an INFO reply.</summary>
     public InfoLines(string text)
     {
         string section = "";
@@ -29,16 +29,16 @@ public sealed class InfoLines
         Lines = lines;
     }
 
-    /// <summary>All lines, each with its section.</summary>
+    /// <summary>All lines of the INFO reply, each with its section.</summary>
     public IReadOnlyList<(string Section, string Name, string Value)> Lines { get; }
 
-    /// <summary>The value of a field; empty if it is missing.</summary>
+    /// <summary>The value of an INFO field; empty if the field is missing.</summary>
     public string this[string name] => _values.GetValueOrDefault(name, "");
 
-    /// <summary>The value of a field as a number; 0 if it is not a number.</summary>
+    /// <summary>The value of an INFO field as a number; 0 if it is not a number.</summary>
     public double Number(string name) => NumberOf(this[name]);
 
-    /// <summary>The value of a field as an integer; null if it is not one.</summary>
+    /// <summary>The value of an INFO field as an integer; null if it is not an integer.</summary>
     public long? Integer(string name) =>
         long.TryParse(this[name], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) ? number : null;
 

@@ -8,7 +8,7 @@ public static class LogRoleLetter
 {
     private static volatile char _current = 'M';
 
-    /// <summary>The letter for lines written from now on.</summary>
+    /// <summary>The role letter for log lines written from now on.</summary>
     public static char Current
     {
         get => _current;

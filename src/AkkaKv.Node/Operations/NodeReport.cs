@@ -34,13 +34,13 @@ public sealed record NodeReport
 /// <param name="Info">The text of INFO EVERYTHING.</param>
 /// <param name="SlowLogLength">The number of slow log entries.</param>
 /// <param name="LastSlowId">The id of the newest slow log entry; -1 if there is none.</param>
-/// <param name="LastSlowMicroseconds">How long that command took.</param>
+/// <param name="LastSlowMicroseconds">How long the command of the newest slow log entry took, in microseconds.</param>
 public sealed record DataNodeReport(string Info, int SlowLogLength, long LastSlowId, long LastSlowMicroseconds);
 
 /// <summary>The report of a sentinel.</summary>
-/// <param name="Info">The text of its INFO.</param>
-/// <param name="Masters">The masters that it watches, by name.</param>
-/// <param name="Events">The latest events, oldest first.</param>
+/// <param name="Info">The text of the sentinel's INFO.</param>
+/// <param name="Masters">The masters that the sentinel watches, by name.</param>
+/// <param name="Events">The sentinel's latest events, oldest first.</param>
 public sealed record SentinelReport(string Info, IReadOnlyList<MasterReport> Masters, IReadOnlyList<SentinelEvent> Events)
 {
     /// <summary>Which shard has which slots; null where there are no shards.</summary>
@@ -51,17 +51,17 @@ public sealed record SentinelReport(string Info, IReadOnlyList<MasterReport> Mas
 }
 
 /// <summary>An event that a sentinel published to its subscribers.</summary>
-/// <param name="At">The time of the event.</param>
-/// <param name="Channel">The event: <c>+sdown</c>.</param>
-/// <param name="Message">Its text: <c>master mymaster 10.0.0.5 6379</c>.</param>
+/// <param name="At">The time of the sentinel event.</param>
+/// <param name="Channel">The sentinel event's name, such as <c>+sdown</c>.</param>
+/// <param name="Message">The sentinel event's text, such as <c>master mymaster 10.0.0.5 6379</c>.</param>
 public sealed record SentinelEvent(DateTimeOffset At, string Channel, string Message);
 
 /// <summary>The report of a router.</summary>
 /// <param name="MasterName">The name of the master that the router forwards to.</param>
 /// <param name="Master">The master's address; null until a sentinel has reported it.</param>
-/// <param name="ConfigEpoch">The epoch in which that master was chosen.</param>
+/// <param name="ConfigEpoch">The epoch in which the router's master was chosen.</param>
 /// <param name="Clients">The number of connected clients.</param>
-/// <param name="MaxClients">The client limit.</param>
+/// <param name="MaxClients">The router's limit on connected clients.</param>
 /// <param name="BytesReceived">Bytes received from clients and masters.</param>
 /// <param name="BytesSent">Bytes sent to clients and masters.</param>
 public sealed record RouterReport(string MasterName, HostPort? Master, long ConfigEpoch, int Clients, int MaxClients, long BytesReceived, long BytesSent)

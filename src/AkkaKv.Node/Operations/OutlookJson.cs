@@ -12,7 +12,7 @@ internal static class OutlookJson
 {
     public static SentinelView Write(SentinelOutlook outlook) => new(JsonSerializer.Serialize(outlook, OutlookJsonContext.Default.SentinelOutlook));
 
-    /// <summary>Parses a sentinel's view; null if the JSON is not one.</summary>
+    /// <summary>Parses a sentinel's view of the cluster from JSON; null if the JSON is not such a view.</summary>
     public static SentinelOutlook? TryRead(SentinelView view)
     {
         try

@@ -7,26 +7,23 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Operations;
 
 /// <summary>A sentinel's view of the cluster, for the status page of any node. It contains no secrets.</summary>
-/// <remarks>
-/// These records are serialised by Hyperion, which sends type names followed by unnamed fields. Both sides must therefore have the same records: a sentinel
-/// sends them only to a node that has asked with the same <see cref="Version"/>, and a <see cref="SentinelView"/> to any other.
-/// </remarks>
-/// <param name="Masters">The masters that it watches.</param>
-/// <param name="Events">Its latest events.</param>
+/// <remarks>The records of a sentinel's view are serialised by Hyperion, which sends type names followed by unnamed fields. Both sides must therefore have the same records: a sentinel sends them only to a node that has asked with the same <see cref="Version"/>, and a <see cref="SentinelView"/> to any other node.</remarks>
+/// <param name="Masters">The masters that the sentinel watches.</param>
+/// <param name="Events">The sentinel's latest events.</param>
 public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Events)
 {
-    /// <summary>Must be incremented with each change of a name, a field or the namespace in this file.</summary>
+    /// <summary>The version of the sentinel view's records. It must be incremented with each change of a name, a field or the namespace in this file.</summary>
     public const int Version = 2;
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
-    /// <summary>The sentinel itself. Earlier releases omit all non-positional properties in this file, so their id is empty.</summary>
+    /// <summary>The sentinel that this view comes from. Earlier releases omit all non-positional properties in this file, so their sentinel id is empty.</summary>
     public ProcessOutlook Self { get; init => field = value ?? Nobody; } = Nobody;
 
     /// <summary>The sentinel's current time.</summary>
     public long NowUnixMs { get; init; }
 
-    /// <summary>The declared voters.</summary>
+    /// <summary>The sentinels that are declared as voters.</summary>
     public ProcessOutlook[] Voters { get; init => field = value ?? []; } = [];
 
     /// <summary>The data nodes that wait for a shard assignment.</summary>
@@ -124,7 +121,7 @@ public sealed record InstanceOutlook(string Address, bool IsMaster, string State
     /// <summary>An excerpt of the node's last INFO; empty if it has never answered, null if the view has no such details.</summary>
     public string? Info { get; init; }
 
-    /// <summary>The age of that INFO.</summary>
+    /// <summary>The age of the data node's last INFO, in milliseconds.</summary>
     public long InfoAgeMs { get; init; }
 
     /// <summary>Whether the sentinel has a connection to the node.</summary>

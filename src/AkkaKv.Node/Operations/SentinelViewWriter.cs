@@ -10,7 +10,7 @@ internal static class SentinelViewWriter
     /// <summary>The most failovers shown per master.</summary>
     private const int FailoversMax = 10;
 
-    /// <summary>The sentinel's view.</summary>
+    /// <summary>Serialises a sentinel's view of the cluster as JSON.</summary>
     public static SentinelView Write(SentinelOutlook sentinel)
     {
         using var stream = new MemoryStream();

@@ -12,7 +12,7 @@ internal sealed class ActorConnector(INetwork network)
     private readonly List<ConnectedSocket> _untaken = [];
     private bool _isClosed;
 
-    /// <summary>Like <see cref="INetwork.Connect"/>, but nothing is reported after <see cref="Close"/>.</summary>
+    /// <summary>Opens a connection like <see cref="INetwork.Connect"/>, but reports nothing after <see cref="Close"/>.</summary>
     public void Connect(ConnectRequest request, Action<ConnectResult> done) => network.Connect(request, result =>
     {
         if (TryKeep(result.Socket))
@@ -25,7 +25,7 @@ internal sealed class ActorConnector(INetwork network)
         }
     });
 
-    /// <summary>The actor has the result, and owns its socket from now on.</summary>
+    /// <summary>Records that the actor has received a connect result, and owns the socket from now on.</summary>
     public void Take(ConnectedSocket? socket)
     {
         lock (_gate)
@@ -34,7 +34,7 @@ internal sealed class ActorConnector(INetwork network)
         }
     }
 
-    /// <summary>The actor has stopped.</summary>
+    /// <summary>Called when the actor has stopped: closes the sockets that the actor has not taken.</summary>
     public void Close()
     {
         ConnectedSocket[] untaken;

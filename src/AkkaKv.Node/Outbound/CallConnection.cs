@@ -6,24 +6,24 @@ namespace AkkaKv.Node.Outbound;
 /// <summary>Receives the replies that arrive on a <see cref="CallConnection"/>.</summary>
 internal interface IReplyListener
 {
-    /// <summary>A whole reply has arrived.</summary>
+    /// <summary>Called when a complete reply has arrived from the other server.</summary>
     void OnReply(byte[] reply);
 
-    /// <summary>The connection has ended, or the peer has sent something that is not a reply.</summary>
+    /// <summary>Called when the connection has ended, or the other server has sent something that is not a reply.</summary>
     void OnClosed();
 }
 
 /// <summary>The connection of a <see cref="RespCall"/>. It cuts its input into replies.</summary>
-/// <param name="socket">The socket.</param>
-/// <param name="traffic">Counts its bytes.</param>
-/// <param name="lineLengthMax">See <see cref="RespRequest.LineLengthMax"/>.</param>
-/// <param name="listener">Receives the replies.</param>
+/// <param name="socket">The socket connected to the other server.</param>
+/// <param name="traffic">Counts the bytes sent and received on the connection.</param>
+/// <param name="lineLengthMax">If set, each line shorter than this length counts as a reply; see <see cref="RespRequest.LineLengthMax"/>.</param>
+/// <param name="listener">Receives the other server's replies.</param>
 internal sealed class CallConnection(ConnectedSocket socket, TrafficCounters traffic, int? lineLengthMax, IReplyListener listener)
     : TcpConnection(socket, traffic)
 {
     private readonly ReplyScanner _scanner = new();
 
-    /// <summary>How many bytes of the unfinished reply have been scanned. They stay in the buffer until it is whole.</summary>
+    /// <summary>How many bytes of the unfinished reply have been scanned. They stay in the buffer until the reply is complete.</summary>
     private int _scanned;
 
     /// <inheritdoc/>

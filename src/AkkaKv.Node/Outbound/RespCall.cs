@@ -33,7 +33,7 @@ internal sealed class RespCall : IReplyListener
         _traffic = new TrafficCounters(request.Traffic);
     }
 
-    /// <summary>Starts a call. <paramref name="done"/> is called exactly once, on any thread, after the connection has been closed.</summary>
+    /// <summary>Starts a request to another server. <paramref name="done"/> is called exactly once, on any thread, after the connection has been closed.</summary>
     public static RespCall Start(INetwork network, IWorkers workers, RespRequest request, Action<RespOutcome> done)
     {
         var call = new RespCall(workers, request, done);
@@ -46,7 +46,7 @@ internal sealed class RespCall : IReplyListener
         return call;
     }
 
-    /// <summary>Ends the call now. Commands that were not sent yet never will be.</summary>
+    /// <summary>Aborts the request to the other server. Commands that were not sent yet never will be.</summary>
     public void Cancel() => End(null);
 
     void IReplyListener.OnReply(byte[] reply)

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Node.Outbound;
 
 /// <summary>The result of a <see cref="RespCall"/>.</summary>
-/// <param name="Stage">The last stage that the call reached.</param>
+/// <param name="Stage">The last stage that the request to the other server reached.</param>
 /// <param name="Replies">The raw replies received so far; after <see cref="CallStage.Refused"/>, the error.</param>
 /// <param name="Error">The failure to connect, or a <see cref="TimeoutException"/>; otherwise null.</param>
 internal sealed record RespOutcome(CallStage Stage, IReadOnlyList<byte[]> Replies, Exception? Error)
@@ -11,10 +11,10 @@ internal sealed record RespOutcome(CallStage Stage, IReadOnlyList<byte[]> Replie
     /// <summary>Whether the peer may have executed the commands. If false, it has certainly executed none of them.</summary>
     public bool WasSent => Stage >= CallStage.Sending;
 
-    /// <summary>The reply to the last command, or the refusal of the preamble; null if neither has come.</summary>
+    /// <summary>The reply to the last command, or the error that a login or setup command got; null if neither has come.</summary>
     public RespValue? Answer => Stage is CallStage.Answered or CallStage.Refused ? Parse(Replies[^1]) : null;
 
-    /// <summary>The value of one of <see cref="Replies"/>; null if it is malformed.</summary>
+    /// <summary>Parses a raw reply from <see cref="Replies"/>; null if the reply is malformed.</summary>
     public static RespValue? Parse(byte[] reply)
     {
         var position = 0;
@@ -25,21 +25,21 @@ internal sealed record RespOutcome(CallStage Stage, IReadOnlyList<byte[]> Replie
 /// <summary>The stages of a <see cref="RespCall"/>, in their order.</summary>
 internal enum CallStage
 {
-    /// <summary>There is no connection yet.</summary>
+    /// <summary>The connection to the other server is not established yet.</summary>
     Connecting,
 
-    /// <summary>The preamble is being exchanged.</summary>
+    /// <summary>The login and setup commands, such as SELECT, are being exchanged.</summary>
     Preamble,
 
-    /// <summary>The peer has answered a command of the preamble with an error. The call ends here.</summary>
+    /// <summary>The other server has answered a login or setup command with an error, which ends the call.</summary>
     Refused,
 
-    /// <summary>The commands are being sent.</summary>
+    /// <summary>The commands are being sent to the other server.</summary>
     Sending,
 
-    /// <summary>All commands are sent, and replies are missing.</summary>
+    /// <summary>All commands are sent, and some replies have not arrived yet.</summary>
     Receiving,
 
-    /// <summary>All replies have come.</summary>
+    /// <summary>All replies from the other server have arrived.</summary>
     Answered,
 }

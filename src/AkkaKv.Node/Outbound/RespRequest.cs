@@ -4,13 +4,13 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Node.Outbound;
 
 /// <summary>The target, commands and timeout of a <see cref="RespCall"/>.</summary>
-/// <param name="Target">Where to connect.</param>
+/// <param name="Target">The server to connect to.</param>
 /// <param name="Commands">The commands, which are sent in one go. The call empties the buffer, whatever its outcome.</param>
 /// <param name="ReplyCount">The number of replies to expect.</param>
-/// <param name="Timeout">The time limit; see <see cref="TimeoutKind"/>.</param>
+/// <param name="Timeout">The call's time limit; <see cref="TimeoutKind"/> says which period it covers.</param>
 internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands, int ReplyCount, TimeSpan Timeout)
 {
-    /// <summary>AUTH commands, which are tried until one is accepted. If none is, the call ends as after a refused preamble.</summary>
+    /// <summary>AUTH commands, which are tried until the server accepts one. If it accepts none, the call ends as refused.</summary>
     public IReadOnlyList<string[]> Logins { get; init; } = [];
 
     /// <summary>
@@ -22,13 +22,13 @@ internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands,
     /// <summary>The period that <see cref="Timeout"/> applies to.</summary>
     public TimeoutKind TimeoutKind { get; init; }
 
-    /// <summary>If set, each line shorter than this counts as a reply, as for MIGRATE in Redis. Otherwise replies are RESP values.</summary>
+    /// <summary>If set, each line shorter than this length counts as a reply, as for MIGRATE in Redis. Otherwise replies are RESP values.</summary>
     public int? LineLengthMax { get; init; }
 
-    /// <summary>Counts the call's bytes; optional.</summary>
+    /// <summary>Optional counters for the bytes that the call sends and receives.</summary>
     public TrafficCounters? Traffic { get; init; }
 
-    /// <summary>A request that sends these commands in one go.</summary>
+    /// <summary>Creates a request that sends the given commands in one go.</summary>
     public static RespRequest Of(ConnectRequest target, TimeSpan timeout, params string[][] commands)
     {
         var output = new OutputBuffer();
@@ -44,12 +44,12 @@ internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands,
 /// <summary>The period that the timeout of a <see cref="RespRequest"/> applies to.</summary>
 internal enum TimeoutKind
 {
-    /// <summary>The time from the connection to the last reply. Connecting has limits of its own.</summary>
+    /// <summary>The timeout covers the time from the established connection to the last reply. Connecting has limits of its own.</summary>
     AfterConnecting,
 
-    /// <summary>The whole call.</summary>
+    /// <summary>The timeout covers the whole call, including connecting.</summary>
     WholeCall,
 
-    /// <summary>The time for which no byte is sent or received on the connection.</summary>
+    /// <summary>The timeout covers any period in which no byte is sent or received on the connection.</summary>
     Silence,
 }

@@ -6,22 +6,22 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Peers;
 
 /// <summary>Resolves the host names of possible future masters in advance, so that routers and replicas can follow a failover during a DNS outage.</summary>
-/// <param name="self">This node.</param>
-/// <param name="local">This node's roles.</param>
-/// <param name="members">The other nodes.</param>
+/// <param name="self">This node's announcement, with its roles and address.</param>
+/// <param name="local">The actors of this node's roles.</param>
+/// <param name="members">The other nodes of the cluster.</param>
 /// <param name="rejoin">Holds the node's view of the shards.</param>
 /// <param name="machine">The node's clock and network.</param>
 internal sealed class AddressPrefetch(NodeAnnouncement self, LocalRoles local, ClusterNodes members, RejoinState rejoin, Machine machine)
 {
     private const long IntervalMs = 30_000;
 
-    /// <summary>The minimum interval while nodes join or leave. A large cluster would otherwise flood the name server at startup.</summary>
+    /// <summary>The minimum interval between DNS prefetches while nodes join or leave. A large cluster would otherwise flood the name server at startup.</summary>
     private const long IntervalAfterChangeMs = 2_000;
 
     private (ClusterView? View, int DataNodes) _fetched;
     private long _fetchedAtMs = long.MinValue / 2;
 
-    /// <summary>Refreshes the addresses when due. Called about once a second.</summary>
+    /// <summary>Resolves the host names of possible future masters again when due. Called about once a second.</summary>
     public void Tick()
     {
         var current = (rejoin.Shards, members.With(RoleNames.Data).Count());

@@ -4,9 +4,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Peers;
 
 /// <summary>The other nodes of the cluster, with their roles and shards.</summary>
-/// <remarks>
-/// A restarted node has the address of its predecessor, and the cluster may report the new one before it removes the old one. The uid tells them apart.
-/// </remarks>
+/// <remarks>A restarted node has the address of its former process, and the cluster may report the new process before it removes the old one. The uid tells the two apart.</remarks>
 internal sealed class ClusterNodes
 {
     private readonly Dictionary<HostPort, (long Uid, string[] Roles)> _nodes = [];
@@ -15,16 +13,16 @@ internal sealed class ClusterNodes
     /// <summary>The nodes that have the given role.</summary>
     public IEnumerable<HostPort> With(string role) => _nodes.Where(node => node.Value.Roles.Contains(role)).Select(node => node.Key);
 
-    /// <summary>Whether a node is a member.</summary>
+    /// <summary>Whether a node is a member of the cluster.</summary>
     public bool Has(HostPort node) => _nodes.ContainsKey(node);
 
     /// <summary>The shard that a node has announced; null if it has not.</summary>
     public string? ShardOf(HostPort node) => _shards.GetValueOrDefault(node);
 
-    /// <summary>A node has announced its shard.</summary>
+    /// <summary>Records the shard that a node has announced.</summary>
     public void SetShard(HostPort node, string shardName) => _shards[node] = shardName;
 
-    /// <summary>Records a member. Returns false if it was already known.</summary>
+    /// <summary>Records a cluster member. Returns false if the member was already known.</summary>
     public bool Add(HostPort node, long uid, IEnumerable<string> roles)
     {
         if (_nodes.TryGetValue(node, out var known) && known.Uid == uid)

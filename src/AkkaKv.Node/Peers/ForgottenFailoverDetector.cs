@@ -10,7 +10,7 @@ namespace AkkaKv.Node.Peers;
 /// older epoch. A sentinel that agrees with this node sends nothing, so one lagging sentinel proves nothing: a majority is needed.
 /// </remarks>
 /// <param name="countSentinels">How many sentinels this node knows.</param>
-/// <param name="clock">The time.</param>
+/// <param name="clock">The clock that times the sentinels' messages.</param>
 internal sealed class ForgottenFailoverDetector(Func<int> countSentinels, IClock clock)
 {
     /// <summary>How long a lagging sentinel is counted after its last message, which it repeats every second.</summary>

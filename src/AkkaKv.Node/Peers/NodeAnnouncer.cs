@@ -10,11 +10,11 @@ namespace AkkaKv.Node.Peers;
 /// <summary>Announces this node to the sentinels, and learns the cluster id and the other nodes' shards from their announcements.</summary>
 /// <param name="self">The part of this node's announcement that never changes.</param>
 /// <param name="local">The actors of this node.</param>
-/// <param name="members">The other nodes.</param>
+/// <param name="members">The other nodes of the cluster.</param>
 /// <param name="messenger">Sends messages to the other nodes.</param>
 /// <param name="memory">The node's persistent cluster record; null for a router.</param>
 /// <param name="rejoin">Holds the node's view of the shards.</param>
-/// <param name="clock">The time.</param>
+/// <param name="clock">The node's clock.</param>
 internal sealed class NodeAnnouncer(
     NodeAnnouncement self, LocalRoles local, ClusterNodes members, NodeMessenger messenger, ClusterRecordKeeper? memory, RejoinState rejoin, IClock clock)
 {
@@ -44,10 +44,10 @@ internal sealed class NodeAnnouncer(
         TellSeeds(Announcement);
     }
 
-    /// <summary>This node's own membership has changed.</summary>
+    /// <summary>Handles a change of this node's own cluster membership status.</summary>
     public void OnOwnStatus(ClusterMemberStatus status) => IsLeaving |= status is not (ClusterMemberStatus.Joining or ClusterMemberStatus.Up);
 
-    /// <summary>A sentinel has joined the cluster.</summary>
+    /// <summary>Announces this node to a sentinel that has joined the cluster.</summary>
     public void Greet(HostPort sentinel)
     {
         messenger.Tell(sentinel, Announcement);
@@ -57,7 +57,7 @@ internal sealed class NodeAnnouncer(
         }
     }
 
-    /// <summary>This node's keyspace has reported its status.</summary>
+    /// <summary>Sends the sentinels the status that this node's keyspace has reported.</summary>
     public void Report(DataNodeStatus status)
     {
         _status = status;
@@ -66,7 +66,7 @@ internal sealed class NodeAnnouncer(
         TellSeeds(status);
     }
 
-    /// <summary>Another node has announced itself. Returns false if it belongs to another cluster.</summary>
+    /// <summary>Handles another node's announcement. Returns false if that node belongs to another cluster.</summary>
     public bool Hear(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
         if (memory is not null)
@@ -99,7 +99,7 @@ internal sealed class NodeAnnouncer(
     /// Repeats the announcement; called every <see cref="RepeatInterval"/>. It goes only to the sentinels, because sending it to all nodes would be too much
     /// traffic in a large cluster.
     /// </summary>
-    /// <param name="ownAddress">This node's cluster port.</param>
+    /// <param name="ownAddress">The address of this node's cluster port.</param>
     public void Repeat(HostPort ownAddress)
     {
         if (memory is not null)
@@ -108,7 +108,7 @@ internal sealed class NodeAnnouncer(
             memory.Tick(rejoin.Shards.Map is not null, clock.MonotonicMs);
             PublishRecord();
 
-            // The sentinel's actor may have been restarted.
+            // Send the cluster record again, because the sentinel's actor may have been restarted.
             local.Sentinel?.Post(memory.Update);
         }
 

@@ -7,9 +7,9 @@ namespace AkkaKv.Node.Peers;
 /// <summary>
 /// Forwards messages published on this node to the data nodes that do not get them by replication, within each node's <see cref="PublishWindow"/>.
 /// </summary>
-/// <param name="links">Reaches the other nodes.</param>
-/// <param name="members">The other nodes.</param>
-/// <param name="messenger">Knows the nodes of other clusters.</param>
+/// <param name="links">Provides the mailboxes of the other nodes.</param>
+/// <param name="members">The other nodes of the cluster.</param>
+/// <param name="messenger">Identifies the nodes that belong to other clusters.</param>
 /// <param name="createProbe">Creates a message that a node answers with the given position.</param>
 /// <param name="warnOfDrops">Called every second with the number of messages dropped for a node, if any were.</param>
 internal sealed class PublishRelay(
@@ -17,7 +17,7 @@ internal sealed class PublishRelay(
 {
     private readonly Dictionary<HostPort, (PublishWindow Window, IMailbox Mailbox)> _targets = [];
 
-    /// <summary>A client of this node has published a message.</summary>
+    /// <summary>Forwards a message that a client of this node has published.</summary>
     public void Publish(MessagePublished message)
     {
         foreach (var node in members.With(RoleNames.Data))
@@ -29,7 +29,7 @@ internal sealed class PublishRelay(
         }
     }
 
-    /// <summary>A node has answered a probe.</summary>
+    /// <summary>Handles a node's answer to a probe, which confirms the published messages up to the given position.</summary>
     public void Confirm(HostPort node, long position)
     {
         if (_targets.TryGetValue(node, out var target))
@@ -38,10 +38,10 @@ internal sealed class PublishRelay(
         }
     }
 
-    /// <summary>A node has left.</summary>
+    /// <summary>Drops the publish window of a node that has left the cluster.</summary>
     public void Forget(HostPort node) => _targets.Remove(node);
 
-    /// <summary>Repeats the probes, which may have been lost, and reports dropped messages. Called every second.</summary>
+    /// <summary>Repeats the flow control probes, which may have been lost, and reports dropped pub/sub messages. Called every second.</summary>
     public void Tick()
     {
         foreach (var (node, (window, mailbox)) in _targets)

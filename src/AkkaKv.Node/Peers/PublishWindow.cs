@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Peers;
 /// </summary>
 internal sealed class PublishWindow
 {
-    /// <summary>The most bytes that may be unconfirmed.</summary>
+    /// <summary>The most bytes of published messages that may be unconfirmed by one node.</summary>
     public const long BytesMax = 64 * 1024 * 1024;
 
     /// <summary>The memory of a queued message in addition to its channel and payload.</summary>
@@ -19,7 +19,7 @@ internal sealed class PublishWindow
     private long _confirmed;
     private long _dropped;
 
-    /// <summary>Whether a message of this size may be sent; if so, it is counted.</summary>
+    /// <summary>Whether a published message of this size may be sent to the node; if so, the message is counted.</summary>
     public bool TrySend(int bytes)
     {
         if (_sent - _confirmed >= BytesMax)
@@ -32,14 +32,14 @@ internal sealed class PublishWindow
         return true;
     }
 
-    /// <summary>The position to send a probe for now; null: none is due.</summary>
-    /// <param name="again">Whether to repeat a probe that may have been lost. One is then due whenever enough bytes are unconfirmed.</param>
+    /// <summary>The byte position for which a flow control probe is to be sent now; null if no probe is due.</summary>
+    /// <param name="again">Whether to repeat a probe that may have been lost. A probe is then due whenever enough bytes are unconfirmed.</param>
     public long? TakeProbe(bool again) => _sent - (again ? _confirmed : _probed) >= ProbeEveryBytes ? _probed = _sent : null;
 
-    /// <summary>A probe was answered. It may be one for an earlier process at the same address.</summary>
+    /// <summary>Handles the answer to a flow control probe. The probe may have been meant for an earlier process at the same address.</summary>
     public void Confirm(long position) => _confirmed = Math.Clamp(position, _confirmed, _sent);
 
-    /// <summary>The number of messages dropped since the last call.</summary>
+    /// <summary>The number of published messages dropped since the last call.</summary>
     public long TakeDropped()
     {
         var dropped = _dropped;

@@ -14,12 +14,12 @@ namespace AkkaKv.Node.Peers;
 internal sealed class SettingsExchange(
     IMailbox keyspace, NodeAnnouncer announcer, ClusterNodes members, NodeMessenger messenger, RejoinState rejoin, ITurnScheduler turns, Machine machine)
 {
-    /// <summary>The number of nodes asked at a time. Only masters answer, and this node does not know which members are masters.</summary>
+    /// <summary>The number of nodes asked for the cluster's settings at a time. Only masters answer, and this node does not know which members are masters.</summary>
     private const int AskedNodesMax = 8;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Asks other nodes repeatedly, until the keyspace no longer needs the settings.</summary>
+    /// <summary>Asks other nodes for the cluster's settings repeatedly, until the keyspace no longer needs them.</summary>
     public void Fetch() => keyspace.Post(new CheckSettingsNeeded(machine.Clock, () => turns.Post(AskOthers)));
 
     /// <summary>Handles another node's request for the settings.</summary>
@@ -56,7 +56,7 @@ internal sealed class SettingsExchange(
         }
     }
 
-    /// <summary>Only a master that has slots answers, and not one that may have been replaced.</summary>
+    /// <summary>Answers another node's request for the cluster's settings. Only a master that has slots answers, and not a master that may have been replaced.</summary>
     private sealed record ServeSettings(IMailbox Asker) : IKeyspaceWork
     {
         public void Execute(KeyspaceTurn turn)

@@ -7,19 +7,19 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Node.Peers;
 
 /// <summary>Passes the sentinels' updates about shards and masters to this node's keyspace and router.</summary>
-/// <param name="self">This node.</param>
+/// <param name="self">This node's announcement, with its roles and address.</param>
 /// <param name="local">The actors of this node.</param>
 /// <param name="memory">Refuses slot maps that contradict the node's own; null for a router.</param>
 /// <param name="rejoin">Holds the node's view of the shards.</param>
 /// <param name="settings">Fetches the settings once there is a slot map; null without a keyspace.</param>
-/// <param name="network">Compares host names.</param>
+/// <param name="network">The network, used to compare host names.</param>
 /// <param name="forgotten">Decides when to accept a master with an older epoch.</param>
 internal sealed class TopologyUpdater(NodeAnnouncement self, LocalRoles local, ClusterRecordKeeper? memory, RejoinState rejoin, SettingsExchange? settings,
     INetwork network, ForgottenFailoverDetector forgotten)
 {
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>A sentinel has sent a slot map or shards.</summary>
+    /// <summary>Handles a sentinel's update of the slot map or the shards.</summary>
     public void OnShards(ShardsUpdate told, HostPort node, IMailbox sentinel)
     {
         var known = rejoin.Shards;

@@ -20,7 +20,7 @@ internal sealed class NodeDeparture(
     /// <summary>The number of randomly chosen data nodes asked at a time. It is limited because all nodes ask when a large cluster stops.</summary>
     private const int AskedNodesMax = 8;
 
-    /// <summary>Short, because several nodes may be stopped together and each should learn of the others soon.</summary>
+    /// <summary>The interval between requests for permission to stop. It is short, because several nodes may be stopped together and each should learn of the others soon.</summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(300);
 
     private IMailbox? _asker;
@@ -47,7 +47,7 @@ internal sealed class NodeDeparture(
         turns.StartPeriodicTimer(nameof(NodeDeparture), TimeSpan.Zero, AskInterval, () => Ask(wait));
     }
 
-    /// <summary>Lets the node stop.</summary>
+    /// <summary>Ends the wait for permission, and lets the node stop.</summary>
     public void End(LeaveVerdict verdict)
     {
         turns.CancelTimer(nameof(NodeDeparture));
@@ -55,7 +55,7 @@ internal sealed class NodeDeparture(
         _asker = null;
     }
 
-    /// <summary>Another data node gets no answer from the sentinels, and asks whether a shard remains that could take its slots.</summary>
+    /// <summary>Answers a stopping data node that gets no answer from the sentinels, and asks whether a shard remains that could take its slots.</summary>
     public void OnAskedByDataNode(LeavePermissionRequest asked, IMailbox asker)
     {
         if (_wait is null && asked.ShardName != settings.Replication.MasterName)
@@ -64,10 +64,10 @@ internal sealed class NodeDeparture(
         }
     }
 
-    /// <summary>A node of another shard has answered that it keeps running.</summary>
+    /// <summary>Handles the answer of another shard's node that it keeps running.</summary>
     public void OnDataNodeAnswered() => _wait?.HearOtherShard(Now);
 
-    /// <summary>A sentinel has answered.</summary>
+    /// <summary>Handles a sentinel's verdict on whether this node may stop.</summary>
     public void OnSentinelAnswered(LeaveVerdict verdict)
     {
         if (_wait is not { } wait)

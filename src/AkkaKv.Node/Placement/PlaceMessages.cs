@@ -5,11 +5,11 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Placement;
 
 /// <summary>An operator's command that assigns this node to another shard, or releases it.</summary>
-/// <param name="Assignment">The assignment.</param>
+/// <param name="Assignment">The shard assignment that the operator has chosen.</param>
 internal sealed record OperatorAssignment(ShardAssignmentNotice Assignment);
 
 /// <summary>A sentinel's shard assignment that has passed the cluster id check.</summary>
-/// <param name="Assignment">The assignment.</param>
+/// <param name="Assignment">The shard assignment that the sentinel has sent.</param>
 internal sealed record VerifiedAssignment(ShardAssignmentNotice Assignment);
 
 /// <summary>

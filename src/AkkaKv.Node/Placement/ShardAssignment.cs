@@ -8,8 +8,8 @@ namespace AkkaKv.Node.Placement;
 
 /// <summary>Carries out a data node's assignment to a shard, or its release from one.</summary>
 /// <param name="isSpare">Whether the node has no shard now.</param>
-/// <param name="departure">A node that is stopping accepts no assignment from the sentinels.</param>
-/// <param name="keyspace">Only the keyspace knows for certain that leaving the shard loses nothing: slots may be arriving at this moment.</param>
+/// <param name="departure">Shows whether the node is stopping; a stopping node accepts no assignment from the sentinels.</param>
+/// <param name="keyspace">The keyspace's mailbox. Only the keyspace knows for certain that leaving the shard loses nothing: slots may be arriving at this moment.</param>
 /// <param name="turns">The actor's timers.</param>
 /// <param name="changed">Restarts the node with its new assignment.</param>
 internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMailbox keyspace, ITurnScheduler turns, Action<AssignmentChange> changed)
@@ -20,7 +20,7 @@ internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMa
     private ShardAssignmentNotice? _assignment;
     private bool _isWanted;
 
-    /// <summary>A sentinel gives a spare node a shard, or releases a node from its shard.</summary>
+    /// <summary>Handles a sentinel's notice that gives a spare node a shard, or releases a node from its shard.</summary>
     public void OnNotice(ShardAssignmentNotice told)
     {
         if (!departure.IsWaiting && (told.ShardName.Length > 0) == isSpare)
@@ -29,10 +29,10 @@ internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMa
         }
     }
 
-    /// <summary>An operator assigns or releases the node with a command.</summary>
+    /// <summary>Handles an operator's command that assigns the node to a shard or releases it.</summary>
     public void OnChosen(OperatorAssignment chosen) => turns.StartTimer(nameof(ShardAssignment), ReplyTime, () => Take(chosen.Assignment, isWanted: true));
 
-    /// <summary>The keyspace has answered a <see cref="ReleaseAssignment"/>.</summary>
+    /// <summary>Handles the keyspace's answer to <see cref="ReleaseAssignment"/>.</summary>
     public void OnReleased(ReleaseAssignmentResult answer)
     {
         if (answer.IsDone && departure.IsWaiting)

@@ -5,10 +5,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>A replica and the actor that feeds it. Used on the keyspace's turn.</summary>
 internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
 {
-    /// <summary>
-    /// Sending this many bytes takes about as long as waking the actor's thread. The actor sends larger amounts, so that the socket thread can serve its
-    /// clients.
-    /// </summary>
+    /// <summary>The most stream bytes that a socket thread sends to a replica itself, which takes about as long as waking the replica's actor. The actor sends larger amounts, so that the socket thread can serve its clients.</summary>
     private const int SentHereBytesMax = 16 * 1024;
 
     private Action? _send;
@@ -18,7 +15,7 @@ internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
 
     public IReplicaMailbox Actor => actor;
 
-    /// <summary>Has the actor send what is new in the stream. Safe from any thread.</summary>
+    /// <summary>Wakes the replica's actor to send the new bytes of the replication stream. Safe from any thread.</summary>
     public void Wake()
     {
         if (feed.TryWake())

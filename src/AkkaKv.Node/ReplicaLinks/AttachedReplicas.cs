@@ -31,11 +31,11 @@ internal sealed class AttachedReplicas
     private long _wokenAt;
     private (long Offset, long AtMs) _observersWoken;
 
-    /// <param name="context">The node.</param>
+    /// <param name="context">The data node's services that replication uses.</param>
     /// <param name="history">This node's replication history.</param>
     /// <param name="quorum">Counts the replicas' confirmations; may be null.</param>
-    /// <param name="settings">The rules for their links.</param>
-    /// <param name="fullSync">The rules for full resynchronisations.</param>
+    /// <param name="settings">The settings for the replicas' links.</param>
+    /// <param name="fullSync">The settings for full resynchronisations.</param>
     /// <param name="directory">The directory for temporary files.</param>
     /// <param name="streamDatabase">Returns the database that the stream has selected after a snapshot that begins now.</param>
     public AttachedReplicas(
@@ -77,22 +77,22 @@ internal sealed class AttachedReplicas
     /// <summary>The full resynchronisations of observers. They get separate snapshots, so that a slow observer delays no replica.</summary>
     public FullSyncs ObserverSyncs { get; }
 
-    /// <summary>Whether an observer has ever attached.</summary>
+    /// <summary>Whether an observer of the replication stream has ever attached.</summary>
     public bool WasObserved { get; private set; }
 
-    /// <summary>How many observers are attached.</summary>
+    /// <summary>How many observers of the replication stream are attached.</summary>
     public int ObserverCount => _replicas.Count - Roster.Count;
 
     /// <summary>The attached replicas as INFO shows them, without observers.</summary>
     public ReplicaRoster Roster { get; } = new();
 
-    /// <summary>Full resynchronisations asked for.</summary>
+    /// <summary>The number of full resynchronisations that replicas have requested.</summary>
     public long FullSyncCount { get; private set; }
 
-    /// <summary>Partial resynchronisations granted.</summary>
+    /// <summary>The number of partial resynchronisations granted to replicas.</summary>
     public long PartialSyncs { get; private set; }
 
-    /// <summary>Partial resynchronisations asked for and not granted.</summary>
+    /// <summary>The number of partial resynchronisations that were requested and refused.</summary>
     public long RefusedPartialSyncs { get; private set; }
 
     /// <summary>The members of the quorum at the end of the stream; empty without a quorum.</summary>
@@ -111,7 +111,7 @@ internal sealed class AttachedReplicas
     /// <param name="session">The session of the replica's connection.</param>
     /// <param name="asked">The replica's replication id; none if it has no history.</param>
     /// <param name="offset">The replica's offset.</param>
-    /// <param name="isOldForm">True for SYNC.</param>
+    /// <param name="isOldForm">Whether the replica sent the old SYNC command instead of PSYNC.</param>
     /// <param name="isTakeover">
     /// Whether the replica is the former master and has asked this node to take over. It has all data, and reconnects once this node has a lease.
     /// </param>
@@ -170,9 +170,9 @@ internal sealed class AttachedReplicas
     }
 
     /// <summary>Resumes the PSYNC of a Redis replica after its dialect was probed.</summary>
-    /// <param name="feed">The replica.</param>
-    /// <param name="dialect">The result of the probe; null if there was no answer.</param>
-    /// <param name="request">The waiting PSYNC.</param>
+    /// <param name="feed">The state of the replica whose dialect was probed.</param>
+    /// <param name="dialect">The dialect that the probe found; null if the replica did not answer.</param>
+    /// <param name="request">The PSYNC request that waited for the dialect probe.</param>
     public void BeginInDialect(ReplicaFeed feed, Dialect? dialect, PendingPsync request)
     {
         if (Find(feed.Number) is not { } replica)
@@ -209,13 +209,13 @@ internal sealed class AttachedReplicas
         replica.Actor.Post(new ReplicaMessage.Begin(decided, replica.Feed.Cursor));
     }
 
-    /// <summary>The attached replica of that number, or null.</summary>
+    /// <summary>The attached replica with the given session number, or null.</summary>
     public AttachedReplica? Find(long number) => _replicas.GetValueOrDefault(number);
 
     /// <summary>The queue in which a replica or observer gets its snapshot.</summary>
     public FullSyncs SyncsOf(ReplicaFeed feed) => feed.Session.Handshake.IsObserver ? ObserverSyncs : FullSyncs;
 
-    /// <summary>REPLCONF ACK.</summary>
+    /// <summary>Handles REPLCONF ACK, by which a replica confirms a replication offset.</summary>
     public void Acknowledge(ClientSession session, long offset)
     {
         if (!_replicas.TryGetValue(session.Id, out var replica))
@@ -236,7 +236,7 @@ internal sealed class AttachedReplicas
         }
     }
 
-    /// <summary>REPLCONF ACK … FACK.</summary>
+    /// <summary>Handles REPLCONF ACK … FACK, by which a replica confirms the offset that it has fsynced.</summary>
     public void AcknowledgeFsync(ClientSession session, long offset) => Roster.AcknowledgeFsync(session.Id, offset);
 
     /// <summary>Updates a replica's state for INFO, and logs when it goes online.</summary>
@@ -259,7 +259,7 @@ internal sealed class AttachedReplicas
         }
     }
 
-    /// <summary>The connection of a replica is gone.</summary>
+    /// <summary>Removes a replica whose connection has ended.</summary>
     public void End(ClientSession session)
     {
         Roster.Remove(session.Id);
@@ -308,7 +308,7 @@ internal sealed class AttachedReplicas
         Wake(observers: false);
     }
 
-    /// <summary>Observers need the stream only at a checkpoint. In between it goes in large pieces, which spares the master a send for each turn.</summary>
+    /// <summary>Wakes the observers of the replication stream when due. They need the stream only at a checkpoint. In between it goes in large pieces, which spares the master a send for each turn.</summary>
     public void WakeObservers()
     {
         _observersWoken = (_history.Offset, Now);
@@ -367,7 +367,7 @@ internal sealed class AttachedReplicas
 
     private void Serve(AttachedReplica replica, ReplicationId asked, long offset)
     {
-        // Decide again: since the first decision, the backlog may have been started or a quorum mark appended.
+        // Decide on the PSYNC again: since the first decision, the backlog may have been started or a quorum mark appended.
         var feed = replica.Feed;
         var decision = Decide(feed.Name, feed.Session.Handshake, feed.Dialect, asked, offset);
         _history.MarkIdShared();

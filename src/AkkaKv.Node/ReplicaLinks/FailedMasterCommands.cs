@@ -9,7 +9,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// </summary>
 internal sealed class FailedMasterCommands(ReplicationContext context)
 {
-    /// <summary>The minimum interval between log lines, because a stream can have many such commands.</summary>
+    /// <summary>The minimum interval between log lines about failed commands, because the master's stream can have many of them.</summary>
     private const long LineIntervalMs = 10_000;
 
     private const int NameLengthMax = 64;
@@ -18,7 +18,7 @@ internal sealed class FailedMasterCommands(ReplicationContext context)
     private long _unsaid;
     private long _saidAtMs = long.MinValue / 2;
 
-    /// <summary>Whether a command has failed since the last full resynchronisation.</summary>
+    /// <summary>Whether a command from the master has failed since the last full resynchronisation.</summary>
     public bool Any => _count > 0;
 
     /// <summary>Counts a failed command, and logs it unless one was logged recently.</summary>
@@ -42,6 +42,6 @@ internal sealed class FailedMasterCommands(ReplicationContext context)
         (_saidAtMs, _unsaid) = (nowMs, 0);
     }
 
-    /// <summary>Resets the count, after a full resynchronisation or this node's promotion.</summary>
+    /// <summary>Resets the count of failed commands from the master, after a full resynchronisation or this node's promotion.</summary>
     public void Forget() => _count = 0;
 }

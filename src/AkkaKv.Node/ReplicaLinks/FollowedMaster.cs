@@ -5,10 +5,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// The keyspace's side of the link to the master: which one is followed, and what happens to data and history when the link changes.
-/// Everything runs on the keyspace's turn, except <see cref="PublishView"/> and <see cref="BeginLoad"/>.
-/// </summary>
+/// <summary>The keyspace's side of the link to the master: which master is followed, and what happens to data and history when the link changes. Everything runs on the keyspace's turn, except <see cref="PublishView"/> and <see cref="BeginLoad"/>.</summary>
 internal sealed class FollowedMaster
 {
     private readonly ReplicationContext _context;
@@ -27,7 +24,7 @@ internal sealed class FollowedMaster
     /// <summary>The link does not connect before <see cref="Release"/>, because the node has not loaded its own data yet.</summary>
     private bool _isHeld = true;
 
-    /// <summary>Starts the actor of the link, which waits until a master is followed.</summary>
+    /// <summary>Starts the actor of the link to the master, which waits until this node follows a master.</summary>
     public FollowedMaster(
         ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, ShardQuorum quorum, MasterConnectOptions access,
         TrafficCounters traffic, IReplicationListener listener)
@@ -108,7 +105,7 @@ internal sealed class FollowedMaster
         }
     }
 
-    /// <summary>Changes the link's settings. Does nothing on a master.</summary>
+    /// <summary>Changes the settings of the link to the master. Does nothing if this node is a master.</summary>
     public void Change(Func<UpstreamSettings, UpstreamSettings> change)
     {
         if (_settings is null)
@@ -120,10 +117,7 @@ internal sealed class FollowedMaster
         _upstream.Post(new UpstreamMessage.Change(_generation, _settings));
     }
 
-    /// <summary>
-    /// Like <see cref="Change"/>, for settings that may have made the link fail: a link that is down retries at once. One that is up stays connected, as in
-    /// Redis.
-    /// </summary>
+    /// <summary>Changes link settings like <see cref="Change"/>, for settings that may have made the link to the master fail: a link that is down retries at once. A link that is up stays connected, as in Redis.</summary>
     public void ChangeAccess(Func<UpstreamSettings, UpstreamSettings> change)
     {
         Change(change);
@@ -149,7 +143,7 @@ internal sealed class FollowedMaster
         _upstream.Post(UpstreamMessage.Unfollow.Instance);
     }
 
-    /// <summary>The link as INFO shows it, or null on a master.</summary>
+    /// <summary>The link to the master as INFO shows it; null if this node is a master.</summary>
     public UpstreamView? View()
     {
         if (_settings is null)
@@ -188,7 +182,7 @@ internal sealed class FollowedMaster
         }
     }
 
-    /// <summary>The master has accepted a partial resynchronisation.</summary>
+    /// <summary>Resumes replication after the master has accepted a partial resynchronisation.</summary>
     public void Continue(int generation, ReplicationId id)
     {
         if (generation != _generation)
@@ -204,7 +198,7 @@ internal sealed class FollowedMaster
         _quorum.MemberState.Continue();
     }
 
-    /// <summary>The node that was asked to take over has done so, or refuses.</summary>
+    /// <summary>Handles the answer of a planned failover's target, which has either taken over or refused.</summary>
     public void AnswerFailover(int generation, bool accepted)
     {
         if (generation == _generation)
@@ -226,7 +220,7 @@ internal sealed class FollowedMaster
         { MasterEpoch = begin.MasterEpoch };
     }
 
-    /// <summary>A loaded snapshot becomes the node's data, and its history the node's.</summary>
+    /// <summary>Replaces the node's data and replication history with those of the master's loaded snapshot.</summary>
     public void Adopt(int generation, SnapshotLoad load, long nowMs)
     {
         if (generation != _generation)
@@ -270,7 +264,7 @@ internal sealed class FollowedMaster
         _upstream.Post(new UpstreamMessage.Adopted(generation, old));
     }
 
-    /// <summary>The link has gone up or down. When it goes down, an incomplete transaction is dropped; the master sends it again.</summary>
+    /// <summary>Called when the link to the master has gone up or down. When it goes down, an incomplete transaction is dropped; the master sends it again.</summary>
     public void ChangeLink(int generation, bool isUp, long nowMs)
     {
         if (generation != _generation)

@@ -19,7 +19,7 @@ internal sealed class FullSyncs(
     private SnapshotDump? _snapshot;
     private bool _isPerforming;
 
-    /// <summary>The settings, which may change at any time.</summary>
+    /// <summary>The settings for full resynchronisations, which may change at any time.</summary>
     public FullSyncSettings Settings
     {
         get => _queue.Settings;
@@ -40,21 +40,21 @@ internal sealed class FullSyncs(
         Perform();
     }
 
-    /// <summary>The replica can take the next piece.</summary>
+    /// <summary>Called when a replica can take the next piece of its snapshot.</summary>
     public void Ready(ReplicaFeed feed)
     {
         _queue.Ready(Now, feed.Number, _outbox);
         Perform();
     }
 
-    /// <summary>The replica is gone.</summary>
+    /// <summary>Removes a disconnected replica from the queue of full resynchronisations.</summary>
     public void Leave(long number)
     {
         _queue.Leave(Now, number, _outbox);
         Perform();
     }
 
-    /// <summary>To be called several times a second.</summary>
+    /// <summary>Advances the queue of full resynchronisations; call several times a second.</summary>
     public void Cron()
     {
         if (_queue.WaitingCount == 0 && _queue.TakingCount == 0)
@@ -77,7 +77,7 @@ internal sealed class FullSyncs(
         }
     }
 
-    /// <summary>Performs the effects in order. Effects that these cause are queued after those already due.</summary>
+    /// <summary>Performs the full resynchronisation queue's effects in order. Further effects that they cause are queued after those already due.</summary>
     private void Perform()
     {
         foreach (var effect in _outbox)

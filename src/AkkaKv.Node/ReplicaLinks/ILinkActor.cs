@@ -1,15 +1,15 @@
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The actor of a replication link, as the core that it runs sees it.</summary>
+/// <summary>The services that a replication link's actor offers to the state machine that it runs.</summary>
 internal interface ILinkActor
 {
-    /// <summary>Messages posted here reach the core.</summary>
+    /// <summary>The link actor's mailbox, whose messages reach the link's state machine.</summary>
     IMailbox Mailbox { get; }
 
-    /// <summary>The actor's log.</summary>
+    /// <summary>The log of the replication link's actor.</summary>
     ILog Log { get; }
 
-    /// <summary>Delivers a message to the core after a delay. There is one timer, so this cancels the previous one.</summary>
+    /// <summary>Delivers a message to the link's state machine after a delay. There is one timer, so each call cancels the previous one.</summary>
     void StartTimer(object message, TimeSpan delay);
 
     /// <summary>Lets the operating system run another thread first, if one is ready.</summary>

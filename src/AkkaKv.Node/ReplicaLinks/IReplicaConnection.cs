@@ -7,7 +7,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>The connection of a replica, as the actor that feeds it sees it. Every member may be used from any thread.</summary>
 internal interface IReplicaConnection
 {
-    /// <summary>Where the replica connects from.</summary>
+    /// <summary>The address that the replica connects from.</summary>
     IPEndPoint RemoteEndPoint { get; }
 
     /// <summary>Whether the replica connects by a Unix socket, as <c>redis-cli --rdb</c> may, and so has no address.</summary>
@@ -22,7 +22,7 @@ internal interface IReplicaConnection
     /// <summary>What Redis shows as the address of a replica that comes by a Unix socket.</summary>
     const string UnixName = "/unixsocket";
 
-    /// <summary>Bytes queued but not yet sent.</summary>
+    /// <summary>The bytes queued for the replica but not yet sent.</summary>
     long UnsentBytes { get; }
 
     /// <summary>Raised on the sending thread whenever all queued bytes have been sent.</summary>
@@ -31,12 +31,12 @@ internal interface IReplicaConnection
     /// <summary>From now on counts the connection's buffer memory in <paramref name="other"/>, and no longer as client memory.</summary>
     void CountMemoryIn(TrafficCounters other);
 
-    /// <summary>Queues everything in <paramref name="output"/>, which is empty afterwards.</summary>
+    /// <summary>Queues everything in <paramref name="output"/> for the replica, and empties that buffer.</summary>
     void Send(OutputBuffer output);
 
-    /// <summary>Closes once everything queued was sent.</summary>
+    /// <summary>Closes the replica's connection once all queued bytes have been sent.</summary>
     void CloseWhenSent();
 
-    /// <summary>Closes at once.</summary>
+    /// <summary>Closes the replica's connection without sending the queued bytes.</summary>
     void Close();
 }

@@ -9,7 +9,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// resynchronisation, which would contain the same command. They get an error while the key exists, and then at most one snapshot per minute. Used on the
 /// keyspace's turn.
 /// </summary>
-/// <remarks>Forgetting a replica is safe: it is then disconnected at the same offset again.</remarks>
+/// <remarks>Forgetting an incompatible replica is safe: the replica is then disconnected at the same offset again.</remarks>
 internal sealed class IncompatibleReplicas(ReplicationContext context, ReplicationHistory history)
 {
     private const long SnapshotIntervalMs = 60_000;
@@ -20,9 +20,9 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
 
     private long Now => context.MonotonicMs;
 
-    /// <summary>A replica is disconnected because of a key.</summary>
-    /// <param name="feed">The replica.</param>
-    /// <param name="obstacle">The key.</param>
+    /// <summary>Records that a replica is disconnected because it cannot store a key.</summary>
+    /// <param name="feed">The state of the disconnected replica.</param>
+    /// <param name="obstacle">The key that the replica cannot store.</param>
     /// <param name="streamEnd">The offset that the replica cannot get beyond; null if the key was in its snapshot.</param>
     public void Disconnected(ReplicaFeed feed, IncompatibleKey obstacle, long? streamEnd)
     {
@@ -55,7 +55,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
             feed.Dialect == Dialect.Redis70 ? "7.0" : "7.4");
     }
 
-    /// <summary>A snapshot begins for the replica.</summary>
+    /// <summary>Records that a snapshot has begun for a replica that may be incompatible.</summary>
     public void SnapshotBegins(ReplicaFeed feed)
     {
         if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.NotedAtMs <= ForgetAfterMs)

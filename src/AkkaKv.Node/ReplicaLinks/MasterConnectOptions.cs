@@ -45,7 +45,7 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
         return null;
     }
 
-    /// <summary>The settings of a link to this master, which replaces the previous one.</summary>
+    /// <summary>Builds the settings of a link to the given master, which replaces the previous link.</summary>
     public UpstreamSettings BeginLink(string host, int port, TakeoverRequest takeover)
     {
         if (ChosenByOperator != (host, port))

@@ -28,7 +28,7 @@ internal sealed class MasterConnection : TcpConnection
         _announce = () => owner.Post(received);
     }
 
-    /// <summary>The commands found by <see cref="ParseCommands"/>.</summary>
+    /// <summary>The master's commands that <see cref="ParseCommands"/> has found.</summary>
     public RequestBatch Commands { get; } = new();
 
     /// <summary>The received bytes that are not consumed yet.</summary>
@@ -46,7 +46,7 @@ internal sealed class MasterConnection : TcpConnection
         return status == ParseStatus.Error ? _parser.ErrorMessage : null;
     }
 
-    /// <summary>Resumes receiving. New bytes are reported by <see cref="UpstreamMessage.Received"/>.</summary>
+    /// <summary>Resumes receiving from the master. New bytes are reported by <see cref="UpstreamMessage.Received"/>.</summary>
     public void Resume(bool isStreaming)
     {
         _isStreaming = isStreaming;

@@ -7,8 +7,8 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>The session in which a replica executes its master's stream. Used on the keyspace's turn.</summary>
-/// <param name="context">The node.</param>
-/// <param name="history">Gets the commands that were executed.</param>
+/// <param name="context">The data node's services that replication uses.</param>
+/// <param name="history">The node's replication history, to which the executed commands are appended.</param>
 /// <param name="quorum">Receives the quorum marks in the stream.</param>
 /// <param name="offsets">Receives the master's requests for a confirmation.</param>
 /// <param name="giveUp">Closes the connection to the master, for the given reason.</param>
@@ -45,7 +45,7 @@ internal sealed class MasterSession(
         }
     }
 
-    /// <summary>Begins a new session. An open transaction is dropped: the master sends it again.</summary>
+    /// <summary>Begins a new session for the master's stream. An open transaction is dropped: the master sends it again.</summary>
     public void Renew(string address, int database, long nowMs)
     {
         End();
@@ -57,9 +57,7 @@ internal sealed class MasterSession(
         _session.DatabaseIndex = database;
     }
 
-    /// <summary>
-    /// Ends the session, if there is one. Its database is remembered, because a promotion can be undone, and the stream then continues without a SELECT.
-    /// </summary>
+    /// <summary>Ends the session of the master's stream, if any. The selected database is remembered, because a promotion can be undone, and the stream then continues without a SELECT.</summary>
     public void End()
     {
         _lastDatabase = Database;

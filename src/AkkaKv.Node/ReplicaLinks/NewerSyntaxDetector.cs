@@ -10,7 +10,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// </summary>
 internal sealed class NewerSyntaxDetector(Dialect dialect)
 {
-    /// <summary>Longer than every name and option, so a word that is cut to this length matches none.</summary>
+    /// <summary>The length to which words are cut. It is longer than every command name and option, so a cut word matches none.</summary>
     public const int WordLengthMax = 16;
 
     private readonly bool _isRedis8 = dialect.Core() is Dialect.Redis88 or Dialect.Current;
@@ -39,10 +39,10 @@ internal sealed class NewerSyntaxDetector(Dialect dialect)
     /// <summary>The argument position of the command's first key.</summary>
     public int KeyIndex { get; private set; } = 1;
 
-    /// <summary>The option that the dialect lacks; empty if it lacks the command; null if it knows everything so far.</summary>
+    /// <summary>The option that the replica's dialect lacks; empty if the dialect lacks the whole command; null if it has everything read so far.</summary>
     public string? UnknownOption { get; private set; }
 
-    /// <summary>A command begins.</summary>
+    /// <summary>Starts checking a command against the replica's dialect.</summary>
     public void Begin(ReadOnlySpan<byte> command)
     {
         var name = Upper(command, stackalloc char[WordLengthMax]);
@@ -73,7 +73,7 @@ internal sealed class NewerSyntaxDetector(Dialect dialect)
         };
     }
 
-    /// <summary>Whether this argument can be an option. Keys, members and values are skipped, whatever they look like.</summary>
+    /// <summary>Whether the argument at this index can be an option. Keys, members and values are skipped, whatever they look like.</summary>
     public bool Wants(int index) => _expected != Expected.Nothing && index == _nextIndex;
 
     /// <summary>Reads the first bytes of an argument for which <see cref="Wants"/> is true.</summary>

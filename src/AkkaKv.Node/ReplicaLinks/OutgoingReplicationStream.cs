@@ -38,9 +38,7 @@ internal sealed class OutgoingReplicationStream(
         }
     }
 
-    /// <summary>
-    /// The node is about to stop: nothing moves the offset from now on. To be called before the data are saved, so that the file and the replicas agree on it.
-    /// </summary>
+    /// <summary>Freezes the replication offset because the node is about to stop. Call before the data are saved, so that the file and the replicas agree on the offset.</summary>
     public void End()
     {
         if (_end is not null)
@@ -50,14 +48,14 @@ internal sealed class OutgoingReplicationStream(
 
         _end = history.Offset;
 
-        // Asking is faster than waiting for the replicas' periodic confirmations.
+        // Asking the replicas to confirm is faster than waiting for their periodic confirmations.
         if (HasLaggingReplica && quorum.MayAppend)
         {
             history.Buffer.Append(ReplicationStreamCommands.GetAck);
         }
     }
 
-    /// <summary>Undoes <see cref="End"/> when the shutdown is aborted.</summary>
+    /// <summary>Reopens the replication stream after <see cref="End"/>, when the shutdown is aborted.</summary>
     public void Resume() => _end = null;
 
     /// <summary>Notes that the data no longer match the replication stream.</summary>

@@ -19,7 +19,7 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
 
     private long Now => context.MonotonicMs;
 
-    /// <summary>FAILOVER; returns an error's text, or null.</summary>
+    /// <summary>Implements FAILOVER. Returns an error text, or null.</summary>
     public string? Begin(FailoverRequest request, bool isReplica)
     {
         var error = _core.Request(Now, request, isReplica, roster, _outbox);
@@ -27,7 +27,7 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
         return error;
     }
 
-    /// <summary>FAILOVER ABORT; returns an error's text, or null.</summary>
+    /// <summary>Implements FAILOVER ABORT. Returns an error text, or null.</summary>
     public string? Abort()
     {
         var error = _core.Abort(_outbox);
@@ -42,14 +42,14 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
         Perform();
     }
 
-    /// <summary>The target has taken over, or refuses.</summary>
+    /// <summary>Handles the answer of the failover's target, which has either taken over or refused.</summary>
     public void Answered(bool accepted)
     {
         _core.Answered(accepted, _outbox);
         Perform();
     }
 
-    /// <summary>Checks whether the target has caught up. Costs nothing while no failover is under way.</summary>
+    /// <summary>Checks whether the failover's target has caught up. Costs nothing while no failover is under way.</summary>
     public void Watch()
     {
         if (_core.State != PlannedFailoverState.WaitsForSync)

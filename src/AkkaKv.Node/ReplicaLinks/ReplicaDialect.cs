@@ -29,7 +29,7 @@ internal static class ReplicaDialect
         .. LoadedModules.Select(module => new[] { module.NewestCommand }),
     ];
 
-    /// <summary>The dialect by the handshake alone; null for a Redis, which has to be asked.</summary>
+    /// <summary>Determines a replica's dialect from its handshake alone; null for a Redis server, which has to be probed.</summary>
     public static Dialect? Of(ReplicaHandshake handshake) => handshake switch
     {
         { IsObserver: true } => Dialect.Current,
@@ -83,14 +83,14 @@ internal static class ReplicaDialect
         {
             (false, _) => hasModules ? Dialect.Redis70WithModules : Dialect.Redis70,
 
-            // Redis 8 can be built without vector sets. It then gets what 7.4 gets.
+            // Redis 8 can be built without vector sets. Such a replica gets the dialect of Redis 7.4.
             (true, not null) when !hasVectorSets => hasModules ? Dialect.Redis74WithModules : Dialect.Redis74,
             (true, false) => hasModules ? Dialect.Redis80WithModules : Dialect.Redis80,
             (true, true) => hasModules ? Dialect.Redis88WithModules : Dialect.Redis88,
             _ => null,
         };
 
-    /// <summary>A module may count the arguments itself. Then the login or the role is checked first, but only after the command was found.</summary>
+    /// <summary>Whether a probe's reply shows that the server has a module command. A module may count the arguments itself; then the login or the role is checked first, but only after the command was found.</summary>
     private static bool KnowsModuleCommand(ReadOnlySpan<byte> reply) => Knows(reply) ?? reply.StartsWith("-"u8);
 
     private static bool? Knows(ReadOnlySpan<byte> reply)

@@ -30,26 +30,26 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     /// <summary>The address and port under which the replica is known.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The replica's dialect. The keyspace sets it before <see cref="ReplicaMessage.Begin"/>.</summary>
+    /// <summary>The set of commands and data types that the replica understands. The keyspace sets it before <see cref="ReplicaMessage.Begin"/>.</summary>
     public Dialect Dialect { get; set; }
 
     /// <summary>Forty random characters that end the snapshot.</summary>
     public string EndMark { get; } = endMark;
 
-    /// <summary>The feeder, once it has begun to send the stream; null before.</summary>
+    /// <summary>The replica's feeder, once it has begun to send the replication stream; null before.</summary>
     public ReplicaFeeder? Streamer
     {
         get => _streamer;
         set => _streamer = value;
     }
 
-    /// <summary>While the stream flows, a confirmation only tells the actor that the replica is alive. That can wait for its next tick.</summary>
+    /// <summary>Records the time of a replica's confirmation. While the stream flows, a confirmation only shows that the replica is alive, which can wait for the actor's next tick.</summary>
     public void NoteAck(long nowMs) => Volatile.Write(ref _ackedAtMs, nowMs);
 
     /// <summary>The time of the last <see cref="NoteAck"/>; null if there was none since the last call.</summary>
     public long? TakeAck() => Interlocked.Exchange(ref _ackedAtMs, long.MinValue) is var atMs and not long.MinValue ? atMs : null;
 
-    /// <summary>Applies new link settings.</summary>
+    /// <summary>Applies new settings to the replica's link.</summary>
     public void Change(ReplicaSettings settings)
     {
         Session.Settings = settings;
@@ -64,7 +64,7 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     /// </summary>
     public bool TryWake() => Interlocked.Exchange(ref _isAwake, 1) == 0;
 
-    /// <summary>Queues everything in <paramref name="output"/> for the network, which is empty afterwards.</summary>
+    /// <summary>Queues everything in <paramref name="output"/> for the replica, and empties that buffer.</summary>
     public void Send(OutputBuffer output)
     {
         for (var left = output.Length; left > 0; left -= int.MaxValue)
@@ -85,5 +85,5 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
 /// <summary>A PSYNC that waits until the replica's dialect is known.</summary>
 /// <param name="Asked">The replica's replication id; none if it has no history.</param>
 /// <param name="Offset">The replica's offset.</param>
-/// <param name="IsTakeover">The replica has handed its role to this node, and would take it back after an error.</param>
+/// <param name="IsTakeover">Whether the replica has handed its master role to this node, and would take the role back after an error.</param>
 internal sealed record PendingPsync(ReplicationId Asked, long Offset, bool IsTakeover);

@@ -11,13 +11,13 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// </summary>
 internal sealed class ReplicaFeeder
 {
-    /// <summary>Bytes handed to the network at a time.</summary>
+    /// <summary>The most bytes handed to the replica's connection at a time.</summary>
     private const int PieceMax = 256 * 1024;
 
     /// <summary>While at least this many bytes are unsent, no more of the snapshot is requested.</summary>
     private const int UnsentMax = 4 * 1024 * 1024;
 
-    /// <summary>Excludes <see cref="TrySendHere"/> while the actor handles a message.</summary>
+    /// <summary>The lock that excludes <see cref="TrySendHere"/> while the replica's actor handles a message.</summary>
     private readonly Lock _gate = new();
     private readonly Machine _machine;
     private readonly ReplicaFeed _feed;
@@ -39,15 +39,15 @@ internal sealed class ReplicaFeeder
     private long _snapshotBytes;
     private long _takenBefore;
 
-    /// <param name="feed">The state shared with the keyspace.</param>
-    /// <param name="replicas">The keyspace's side, which is reached only by messages.</param>
+    /// <param name="feed">The replica's state, shared with the keyspace.</param>
+    /// <param name="replicas">The keyspace's list of attached replicas, which is reached only by messages.</param>
     /// <param name="directory">The directory for temporary files.</param>
-    /// <param name="context">The node.</param>
-    /// <param name="actor">The actor that runs this.</param>
+    /// <param name="context">The data node's services that replication uses.</param>
+    /// <param name="actor">The actor that runs the replica's feeder.</param>
     public ReplicaFeeder(ReplicaFeed feed, AttachedReplicas replicas, string directory, ReplicationContext context, ILinkActor actor) =>
         (_feed, _replicas, _directory, _machine, _keyspace, _actor) = (feed, replicas, directory, context.Machine, context.Actors.Keyspace, actor);
 
-    /// <summary>The actor has started.</summary>
+    /// <summary>Called when the replica's actor has started.</summary>
     public void Start()
     {
         _feed.Connection.Drained += PostDrained;
@@ -55,7 +55,7 @@ internal sealed class ReplicaFeeder
         ArmTimer();
     }
 
-    /// <summary>The actor has stopped.</summary>
+    /// <summary>Called when the replica's actor has stopped.</summary>
     public void Stop()
     {
         lock (_gate)
@@ -97,7 +97,7 @@ internal sealed class ReplicaFeeder
         }
     }
 
-    /// <summary>Handles a message of the actor.</summary>
+    /// <summary>Handles a message to the replica's actor.</summary>
     public void Handle(ReplicaMessage message)
     {
         using var held = _gate.EnterScope();
@@ -128,7 +128,7 @@ internal sealed class ReplicaFeeder
         }
     }
 
-    /// <summary>Runs on the sending thread.</summary>
+    /// <summary>Notifies the replica's actor that the send queue is empty. Runs on the sending thread.</summary>
     private void PostDrained()
     {
         if (Interlocked.Exchange(ref _awaitsDrain, 0) == 1)
@@ -268,8 +268,7 @@ internal sealed class ReplicaFeeder
 
     private void AskForPiece()
     {
-        // Yield here, where no client waits for this thread. Otherwise the system would preempt it in the middle of a piece, on the keyspace's turn, and every
-        // client would wait for milliseconds.
+        // Yield here, where no client waits for this thread. Otherwise the system would preempt the thread in the middle of a snapshot piece, on the keyspace's turn, and every client would wait for milliseconds.
         _actor.YieldProcessor();
         _awaitsPiece = true;
         _keyspace.Post(new ReplicaWork.NextPiece(_replicas, _feed));
@@ -386,7 +385,7 @@ internal sealed class ReplicaFeeder
         }
     }
 
-    /// <summary>Returns false at the end of the stream.</summary>
+    /// <summary>Sends the replica the next piece of the replication stream. Returns false at the end of the stream.</summary>
     private bool SendPiece(ReplicationCursor cursor)
     {
         _segments.Clear();
@@ -409,7 +408,7 @@ internal sealed class ReplicaFeeder
         return true;
     }
 
-    /// <summary>True if some bytes are still unsent. <see cref="ReplicaMessage.Drained"/> then follows.</summary>
+    /// <summary>Whether some bytes for the replica are still unsent. If so, <see cref="ReplicaMessage.Drained"/> follows.</summary>
     private bool WaitsForNetwork()
     {
         if (_feed.Connection.UnsentBytes == 0)
@@ -419,7 +418,7 @@ internal sealed class ReplicaFeeder
 
         Volatile.Write(ref _awaitsDrain, 1);
 
-        // The connection may have drained before the flag was set.
+        // The connection's send queue may have emptied before the flag that requests a notification was set.
         return _feed.Connection.UnsentBytes > 0 || Interlocked.Exchange(ref _awaitsDrain, 0) == 0;
     }
 }

@@ -15,10 +15,10 @@ internal abstract record ReplicaMessage
     /// </summary>
     internal sealed record Begin(ReplicaInput.Decided Decided, ReplicationCursor Cursor) : ReplicaMessage;
 
-    /// <summary>The replica's PSYNC is refused with this error.</summary>
+    /// <summary>Refuses the replica's PSYNC with the given error.</summary>
     internal sealed record Refuse(string Error) : ReplicaMessage;
 
-    /// <summary>There is more in the stream.</summary>
+    /// <summary>Notifies the replica's actor that the replication stream has new bytes.</summary>
     internal sealed record Wake : ReplicaMessage
     {
         public static readonly Wake Instance = new();
@@ -27,16 +27,16 @@ internal abstract record ReplicaMessage
     /// <summary>The next piece of the snapshot, as the actor has requested.</summary>
     internal sealed record Piece(OutputBuffer Bytes, bool IsLast) : ReplicaMessage;
 
-    /// <summary>The replica has confirmed the stream up to this offset.</summary>
+    /// <summary>Notifies the replica's actor that the replica has confirmed the replication stream up to an offset.</summary>
     internal sealed record Acked(long Offset) : ReplicaMessage;
 
-    /// <summary>All queued bytes have been sent.</summary>
+    /// <summary>Notifies the replica's actor that all queued bytes have been sent.</summary>
     internal sealed record Drained : ReplicaMessage
     {
         public static readonly Drained Instance = new();
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>The periodic timer message of the replica's actor.</summary>
     internal sealed record Tick : ReplicaMessage
     {
         public static readonly Tick Instance = new();

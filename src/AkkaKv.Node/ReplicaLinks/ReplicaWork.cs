@@ -5,7 +5,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Something that the actor of a replica wants done on the keyspace's turn.</summary>
+/// <summary>Work that a replica's actor asks the keyspace to do in a turn.</summary>
 internal abstract class ReplicaWork(AttachedReplicas replicas) : IKeyspaceWork
 {
     protected AttachedReplicas Replicas { get; } = replicas;
@@ -18,7 +18,7 @@ internal abstract class ReplicaWork(AttachedReplicas replicas) : IKeyspaceWork
         public override void Execute(KeyspaceTurn turn) => Replicas.ChangeState(feed, state);
     }
 
-    /// <summary>The network can take more of the snapshot.</summary>
+    /// <summary>Requests the next piece of a replica's snapshot, because the connection can take more.</summary>
     internal sealed class NextPiece(AttachedReplicas replicas, ReplicaFeed feed) : ReplicaWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.SyncsOf(feed).Ready(feed);
@@ -30,7 +30,7 @@ internal abstract class ReplicaWork(AttachedReplicas replicas) : IKeyspaceWork
         public override void Execute(KeyspaceTurn turn) => Replicas.BeginInDialect(feed, dialect, request);
     }
 
-    /// <summary>The replica's stream has ended at this offset, before a command that it would not understand.</summary>
+    /// <summary>Reports the offset at which a replica's stream has ended, before a command that the replica would not understand.</summary>
     internal sealed class UnsupportedCommandFound(AttachedReplicas replicas, ReplicaFeed feed, IncompatibleKey obstacle, long offset) : ReplicaWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.Refusals.Disconnected(feed, obstacle, offset);
@@ -42,7 +42,7 @@ internal abstract class ReplicaWork(AttachedReplicas replicas) : IKeyspaceWork
         public override void Execute(KeyspaceTurn turn) => Replicas.FullSyncs.Clear(snapshot);
     }
 
-    /// <summary>The actor has ended and uses nothing of its feed any more.</summary>
+    /// <summary>Reports that a replica's actor has ended and no longer uses the replica's feed.</summary>
     internal sealed class Stopped(AttachedReplicas replicas, ReplicaFeed feed) : ReplicaWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.Release(feed);

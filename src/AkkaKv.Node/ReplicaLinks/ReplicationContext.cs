@@ -6,8 +6,8 @@ namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>The services of the data node that all parts of replication share.</summary>
 /// <param name="engine">Returns the node's engine. The engine is built from replication, so no constructor may ask for it.</param>
-/// <param name="actors">Starts the actors of the links.</param>
-/// <param name="machine">The node's machine.</param>
+/// <param name="actors">Starts the actors of the replication links.</param>
+/// <param name="machine">The node's clock, disk and network.</param>
 /// <param name="log">The keyspace's log.</param>
 internal sealed class ReplicationContext(Func<CommandEngine> engine, IReplicationActors actors, Machine machine, ILog log)
 {
@@ -19,7 +19,7 @@ internal sealed class ReplicationContext(Func<CommandEngine> engine, IReplicatio
 
     public ILog Log { get; } = log;
 
-    /// <summary>The time for timeouts.</summary>
+    /// <summary>The monotonic time in milliseconds, for timeouts.</summary>
     public long MonotonicMs => Machine.Clock.MonotonicMs;
 
     /// <summary>The id of a new replication history.</summary>

@@ -42,7 +42,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <param name="tls">The certificates of the node's links.</param>
     /// <param name="traffic">Counts the node's bytes, those from its master included.</param>
     /// <param name="fence">The lease by which this node writes as a master; null: it needs none.</param>
-    /// <param name="context">The node.</param>
+    /// <param name="context">The data node's services that replication uses.</param>
     /// <param name="listener">Receives replication events.</param>
     public ReplicationController(NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, WriteFence? fence,
         ReplicationContext context, IReplicationListener listener)
@@ -138,13 +138,13 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="OutgoingReplicationStream.HasLaggingReplica"/>
     public bool HasLaggingReplica => _stream.HasLaggingReplica;
 
-    /// <summary>The replication id.</summary>
+    /// <summary>The replication id of the node's current history.</summary>
     public string HistoryId => _history.Id.ToString();
 
     /// <inheritdoc cref="MasterWriteGuard.IsGranted"/>
     public bool MayServe => _right.IsGranted;
 
-    /// <summary>Whether the stream is kept for replicas, present ones or some that may come back.</summary>
+    /// <summary>Whether the replication stream is kept for replicas that are attached or may come back.</summary>
     public bool IsStreamKept => _history.Buffer.IsActive;
 
     /// <summary>Whether this master has an online replica that could replace it.</summary>
@@ -171,10 +171,10 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>Whether a partial resynchronisation could continue from the present data.</summary>
     private bool HasPosition => _history.Buffer.IsActive && !MayDiffer;
 
-    /// <summary>The database that the stream has selected.</summary>
+    /// <summary>The database that the replication stream has selected.</summary>
     private int StreamDatabase => IsReplica ? _master.Session.Database : Math.Max(_context.Engine.Propagation.SelectedDatabase, 0);
 
-    /// <summary>The engine exists now: the node takes its configured role. The link to a master begins with <see cref="Release"/>.</summary>
+    /// <summary>Gives the node its configured role, once the engine exists. The link to a master begins with <see cref="Release"/>.</summary>
     public void Start()
     {
         Quorum.Start();
@@ -194,7 +194,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="ReplicationRole.ConfirmMaster"/>
     public void ConfirmMaster() => _role.ConfirmMaster();
 
-    /// <summary>A turn begins: finds out whether this master may write in it.</summary>
+    /// <summary>At the start of a keyspace turn, checks whether this master may write in that turn.</summary>
     public void BeginTurn() => _role.RefreshWriteRight();
 
     /// <summary>Ends a turn: delivers its events and sends the new part of the stream.</summary>
@@ -244,7 +244,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>At the end of a turn, records the fsynced offset; null without an append-only file.</summary>
     public void SetFsynced(long? offset) => _master.SetFsynced(offset);
 
-    /// <summary>To be called several times a second.</summary>
+    /// <summary>Runs replication's periodic work; call several times a second.</summary>
     public void Cron()
     {
         _replicas.FullSyncs.Cron();
@@ -348,6 +348,6 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     void IQuorumHost.LeadershipEnded() => _listener.LeadershipEnded();
 
-    /// <summary>A master sends a new SELECT after a snapshot. A replica forwards its master's stream, which has none there.</summary>
+    /// <summary>The database that the replication stream has selected after a snapshot. A master sends a new SELECT there; a replica forwards its master's stream, which has none.</summary>
     private int DatabaseAfterSnapshot() => IsReplica ? _master.Session.Database : 0;
 }

@@ -40,7 +40,7 @@ internal sealed class ReplicationParameters(
         });
     }
 
-    /// <summary>client-output-buffer-limit replica was changed.</summary>
+    /// <summary>Applies a changed client-output-buffer-limit for replicas.</summary>
     public void ApplyOutputLimit(ClientOutputLimit limit)
     {
         replicas.Settings = replicas.Settings with { LagHardMax = limit.HardBytes, LagSoftMax = limit.SoftBytes, LagSoftMs = limit.SoftSeconds * 1000L };

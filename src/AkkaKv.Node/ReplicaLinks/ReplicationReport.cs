@@ -7,14 +7,14 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>Builds the replication facts for INFO, ROLE and the metrics.</summary>
 internal static class ReplicationReport
 {
-    /// <summary>Puts the facts together; to be called on the keyspace's turn.</summary>
+    /// <summary>Collects the node's replication facts; call on the keyspace's turn.</summary>
     /// <param name="history">The node's replication history.</param>
     /// <param name="replicas">The node's attached replicas.</param>
-    /// <param name="master">The master that it follows; null for a master.</param>
+    /// <param name="master">The master that the node follows; null if the node is a master.</param>
     /// <param name="mayDiffer">Whether the node's data may differ from its master's.</param>
-    /// <param name="fence">The lease by which it writes; null for a replica, or where none is needed.</param>
+    /// <param name="fence">The node's write lease; null for a replica, or where no lease is needed.</param>
     /// <param name="failover">The state of a planned failover.</param>
-    /// <param name="now">Monotonic milliseconds.</param>
+    /// <param name="now">The current monotonic time in milliseconds.</param>
     public static ReplicationFacts Create(
         ReplicationHistory history, AttachedReplicas replicas, UpstreamView? master, bool mayDiffer, WriteFence? fence, PlannedFailoverState failover, long now)
     {

@@ -33,7 +33,7 @@ internal sealed class ReplicationRole(
         }
     }
 
-    /// <summary>The node has loaded its data: the link to the master may begin.</summary>
+    /// <summary>Lets the link to the master begin, now that the node has loaded its data.</summary>
     public void Release()
     {
         _isReleased = true;
@@ -56,7 +56,7 @@ internal sealed class ReplicationRole(
         _isRestored = !IsReplica;
     }
 
-    /// <summary>This node is the master. A restored history goes on under a new id, so that replicas with a prefix of it can resync partially.</summary>
+    /// <summary>Confirms this node as the master. A restored history goes on under a new id, so that replicas with a prefix of that history can resync partially.</summary>
     public void ConfirmMaster()
     {
         if (!_isRestored || IsReplica)
@@ -73,7 +73,7 @@ internal sealed class ReplicationRole(
     /// <summary>Finds out whether this master may write now.</summary>
     public void RefreshWriteRight() => right.Refresh(IsReplica, _isReleased && !_isRestored);
 
-    /// <summary>REPLICAOF: follows that address, or becomes a master when the host is null. Does nothing if the node has that role already.</summary>
+    /// <summary>Implements REPLICAOF: follows the given address, or becomes a master when the host is null. Does nothing if the node has that role already.</summary>
     public void ReplicaOf(string? host, int port)
     {
         if (host is not null)
@@ -89,7 +89,7 @@ internal sealed class ReplicationRole(
         }
     }
 
-    /// <summary>Follows this master from now on.</summary>
+    /// <summary>Makes this node a replica of the given master.</summary>
     public void Follow(string host, int port, TakeoverRequest takeover)
     {
         BecomeReplica(host, port, takeover);
@@ -128,7 +128,7 @@ internal sealed class ReplicationRole(
     /// </summary>
     public void NoteChange() => _hasChanged = true;
 
-    /// <summary>Whether a change was noted since the last call.</summary>
+    /// <summary>Whether <see cref="NoteChange"/> has asked for a recheck of the blocked clients since the last call.</summary>
     public bool TakeChange()
     {
         var hasChanged = _hasChanged;

@@ -20,16 +20,16 @@ internal sealed class SnapshotLoad : IDisposable
         _reader = new RdbReader(_loader);
     }
 
-    /// <summary>The history to which the snapshot belongs.</summary>
+    /// <summary>The id of the replication history to which the snapshot belongs.</summary>
     public ReplicationId Id { get; }
 
-    /// <summary>The offset of that history at the moment of the snapshot.</summary>
+    /// <summary>The replication offset at the moment of the snapshot.</summary>
     public long Offset { get; }
 
     /// <summary>The epoch of the master that sends the snapshot; see <see cref="UpstreamEffect.BeginLoad.MasterEpoch"/>.</summary>
     public long MasterEpoch { get; init; }
 
-    /// <summary>The keys loaded so far.</summary>
+    /// <summary>The store with the snapshot's keys loaded so far.</summary>
     public Store Store { get; }
 
     /// <summary>The database that the stream has selected after the snapshot.</summary>
@@ -50,10 +50,10 @@ internal sealed class SnapshotLoad : IDisposable
     /// <inheritdoc cref="StoreLoader.IsFromRedis8"/>
     public bool IsFromRedis8 => _loader.IsFromRedis8;
 
-    /// <summary>After a problem: whether the snapshot holds a type that does not exist here.</summary>
+    /// <summary>After a failed load, whether the snapshot holds a data type that this server does not support.</summary>
     public bool HasUnsupportedType { get; private set; }
 
-    /// <summary>Loads more; returns what is wrong, or null.</summary>
+    /// <summary>Loads the next bytes of the master's snapshot. Returns an error text, or null.</summary>
     public string? Feed(ReadOnlySpan<byte> bytes)
     {
         try

@@ -14,11 +14,11 @@ internal sealed class SnapshotSpool : IDisposable
     private readonly IDiskFile _file;
     private long _readBytes;
 
-    /// <param name="disk">The disk.</param>
-    /// <param name="directory">Where the file is made.</param>
-    /// <param name="number">A unique number for the file's name.</param>
-    /// <exception cref="IOException">The file cannot be created.</exception>
-    /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
+    /// <param name="disk">The disk that holds the snapshot's temporary file.</param>
+    /// <param name="directory">The directory in which the snapshot's temporary file is created.</param>
+    /// <param name="number">A unique number for the name of the snapshot's temporary file.</param>
+    /// <exception cref="IOException">The snapshot's temporary file cannot be created.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission to create the snapshot's temporary file is denied.</exception>
     public SnapshotSpool(IDisk disk, string directory, long number)
     {
         disk.CreateDirectory(directory);
@@ -30,13 +30,13 @@ internal sealed class SnapshotSpool : IDisposable
         }
     }
 
-    /// <summary>Bytes of the snapshot so far.</summary>
+    /// <summary>The number of snapshot bytes written so far.</summary>
     public long Length { get; private set; }
 
     /// <summary>Whether the whole snapshot has been read back.</summary>
     public bool IsAtEnd => _readBytes == Length;
 
-    /// <summary>Adds the next piece, which is empty afterwards.</summary>
+    /// <summary>Appends the next piece of the snapshot to the temporary file, and empties the piece's buffer.</summary>
     /// <exception cref="IOException">The disk is full, or broken.</exception>
     public void Write(OutputBuffer piece)
     {
@@ -49,11 +49,11 @@ internal sealed class SnapshotSpool : IDisposable
         piece.Clear();
     }
 
-    /// <summary>The snapshot is complete and is read from its beginning.</summary>
+    /// <summary>Starts reading the completed snapshot from its beginning.</summary>
     public void Rewind() => _readBytes = 0;
 
-    /// <summary>Reads the next piece.</summary>
-    /// <exception cref="IOException">The disk is broken.</exception>
+    /// <summary>Reads the next piece of the snapshot from the temporary file.</summary>
+    /// <exception cref="IOException">The snapshot's temporary file cannot be read.</exception>
     public void ReadTo(OutputBuffer output)
     {
         var count = _file.Read(output.GetSpan(PieceLength), _readBytes);

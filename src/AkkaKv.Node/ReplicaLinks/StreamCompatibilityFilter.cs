@@ -5,17 +5,11 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// Reads the stream on its way to a replica of an older dialect, and finds the first command that the replica would not understand. Such a replica skips the
-/// command and still confirms its offset, so it must never get it. Runs on the replica's actor; a replica that understands everything has no screen.
-/// </summary>
-/// <remarks>
-/// Nothing is held back. A command is judged before its last byte, and a replica executes neither an incomplete command nor an incomplete transaction, so the
-/// link may be cut inside either.
-/// </remarks>
+/// <summary>Reads the stream on its way to a replica of an older dialect, and finds the first command that the replica would not understand. Such a replica skips the command and still confirms its offset, so it must never get that command. Runs on the replica's actor; a replica that understands everything has no filter.</summary>
+/// <remarks>The filter holds no bytes back. A command is judged before its last byte, and a replica executes neither an incomplete command nor an incomplete transaction, so the link may be cut inside either.</remarks>
 internal sealed class StreamCompatibilityFilter(Dialect dialect)
 {
-    /// <summary>A longer key is reported by its beginning.</summary>
+    /// <summary>The most bytes of a key that are reported; a longer key is cut.</summary>
     private const int KeyLengthMax = 1024;
     private const int PayloadIndex = 3;
     private const int LineEndLength = 2;
@@ -31,7 +25,7 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
     private int _wordLength;
     private int _keyLength;
 
-    // The line that is being read: its first byte, 0 before that, and the number in it.
+    // The RESP line being read: its type byte (0 until that is read), and the number in the line.
     private byte _lineKind;
     private long _number;
 

@@ -10,11 +10,11 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// The link of a replica to its master. It owns the socket and hosts <see cref="UpstreamLink"/>; commands of the
 /// stream go to the keyspace a batch at a time, a snapshot is loaded here and handed over when it is complete.
 /// </summary>
-/// <param name="master">The keyspace's side of the link.</param>
-/// <param name="access">Gives the certificates for each connection.</param>
-/// <param name="traffic">Counts the bytes of the link.</param>
-/// <param name="context">The node.</param>
-/// <param name="actor">The actor that runs this.</param>
+/// <param name="master">The keyspace's side of the link to the master.</param>
+/// <param name="access">Provides the TLS certificates for each connection to the master.</param>
+/// <param name="traffic">Counts the bytes of the link to the master.</param>
+/// <param name="context">The data node's services that replication uses.</param>
+/// <param name="actor">The actor that runs the link to the master.</param>
 internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions access, TrafficCounters traffic, ReplicationContext context, ILinkActor actor)
 {
     private static readonly TimeSpan ViewPeriod = TimeSpan.FromMilliseconds(500);
@@ -38,7 +38,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
 
     private long Now => _machine.Clock.MonotonicMs;
 
-    /// <summary>Handles a message of the actor.</summary>
+    /// <summary>Handles a message to the actor of the link to the master.</summary>
     public void Handle(UpstreamMessage message)
     {
         switch (message)
@@ -88,10 +88,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         }
     }
 
-    /// <summary>After an unexpected exception the connection's state is unknown, so this closes it and reconnects to the same master.</summary>
+    /// <summary>Closes the connection and reconnects to the same master, because the connection's state is unknown after an unexpected exception.</summary>
     public void StartOver() => Step(new UpstreamInput.Disconnected("The link to the master is closed after an internal error"));
 
-    /// <summary>The actor has stopped.</summary>
+    /// <summary>Called when the actor of the link to the master has stopped.</summary>
     public void Close()
     {
         Leave();
@@ -282,7 +282,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         Perform(outbox);
     }
 
-    /// <summary>An effect may cause another step, which then gets a list of its own.</summary>
+    /// <summary>Takes the list for the link's pending effects. An effect may cause another step, which then gets a separate list.</summary>
     private List<UpstreamEffect> TakeOutbox()
     {
         var outbox = _spareOutbox ?? [];
@@ -395,7 +395,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         _load = null;
     }
 
-    /// <summary>True if there was a problem; the snapshot is then given up.</summary>
+    /// <summary>Abandons the snapshot if loading reported a problem. Returns true in that case.</summary>
     private bool Check(string? problem)
     {
         if (problem is null)

@@ -14,37 +14,37 @@ internal abstract record UpstreamMessage
     {
     }
 
-    /// <summary>Follow this master from now on.</summary>
+    /// <summary>Makes the replication link follow the given master from now on.</summary>
     internal sealed record Follow(int Generation, UpstreamSettings Settings) : UpstreamMessage;
 
-    /// <summary>The link's settings have changed.</summary>
+    /// <summary>Gives the link to the master its changed settings.</summary>
     internal sealed record Change(int Generation, UpstreamSettings Settings) : UpstreamMessage;
 
-    /// <summary>A setting that made the link fail may have changed: retry now.</summary>
+    /// <summary>Makes the link to the master retry now, because a setting that made it fail may have changed.</summary>
     internal sealed record TryAgain(int Generation) : UpstreamMessage;
 
-    /// <summary>REPLICAOF has named the same master again.</summary>
+    /// <summary>Ends the link's delay before it reconnects, because REPLICAOF has named the same master again.</summary>
     internal sealed record EndBackOff(int Generation) : UpstreamMessage;
 
-    /// <summary>Stop following the master.</summary>
+    /// <summary>Makes the replication link stop following the master.</summary>
     internal sealed record Unfollow : UpstreamMessage
     {
         public static readonly Unfollow Instance = new();
     }
 
-    /// <summary>All received commands are applied; resync from this position.</summary>
+    /// <summary>Gives the link to the master the position to resync from, after all received commands are applied.</summary>
     internal sealed record Position(int Generation, ReplicationId Id, long Offset, QuorumMemberHello? Member) : UpstreamMessage;
 
-    /// <summary>The connection attempt ended: a connection, or why there is none.</summary>
+    /// <summary>The result of an attempt to connect to the master: a socket, or the reason for the failure.</summary>
     internal sealed record ConnectEnded(int Attempt, ConnectedSocket? Socket, string Problem) : UpstreamMessage;
 
-    /// <summary>Bytes have been received.</summary>
+    /// <summary>Reports that bytes from the master have been received.</summary>
     internal sealed record Received(MasterConnection Connection) : UpstreamMessage;
 
-    /// <summary>The connection is closed.</summary>
+    /// <summary>Reports that the connection to the master is closed.</summary>
     internal sealed record Closed(MasterConnection Connection) : UpstreamMessage;
 
-    /// <summary>The keyspace has applied the commands that it was given last.</summary>
+    /// <summary>Reports that the keyspace has applied the last batch of the master's commands.</summary>
     internal sealed record Applied(MasterCommandBatch Commands) : UpstreamMessage;
 
     /// <summary>The offset that the master waits for is persisted: confirm it now, without waiting for the periodic confirmation.</summary>
@@ -53,10 +53,10 @@ internal abstract record UpstreamMessage
     /// <summary>The keyspace has adopted the snapshot. The receiver must free the old data.</summary>
     internal sealed record Adopted(int Generation, DetachedMemory Old) : UpstreamMessage;
 
-    /// <summary>The keyspace cannot go on with this connection.</summary>
+    /// <summary>Makes the link drop its connection to the master, because the keyspace cannot continue with that connection.</summary>
     internal sealed record GiveUp(int Generation, string Reason) : UpstreamMessage;
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>The timer message of the actor of the link to the master.</summary>
     internal sealed record Tick : UpstreamMessage
     {
         public static readonly Tick Instance = new();

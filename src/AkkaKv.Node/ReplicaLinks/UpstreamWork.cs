@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Something that the link to the master wants done on the keyspace's turn.</summary>
+/// <summary>Work that the link to the master asks the keyspace to do in a turn.</summary>
 internal abstract class UpstreamWork(FollowedMaster master, int generation) : IKeyspaceWork
 {
     protected FollowedMaster Master { get; } = master;
@@ -24,13 +24,13 @@ internal abstract class UpstreamWork(FollowedMaster master, int generation) : IK
         public override void Execute(KeyspaceTurn turn) => Master.Continue(Generation, id);
     }
 
-    /// <summary>A loaded snapshot becomes the node's data.</summary>
+    /// <summary>Makes the master's loaded snapshot the node's data.</summary>
     internal sealed class Adopt(FollowedMaster master, int generation, SnapshotLoad load) : UpstreamWork(master, generation)
     {
         public override void Execute(KeyspaceTurn turn) => Master.Adopt(Generation, load, turn.NowMs);
     }
 
-    /// <summary>The node that was asked to take over has done so, or refuses.</summary>
+    /// <summary>Reports that a planned failover's target has taken over, or has refused.</summary>
     internal sealed class FailoverAnswered(FollowedMaster master, int generation, bool accepted) : UpstreamWork(master, generation)
     {
         public override void Execute(KeyspaceTurn turn) => Master.AnswerFailover(Generation, accepted);

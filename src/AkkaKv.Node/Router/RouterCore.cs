@@ -32,11 +32,11 @@ internal sealed class RouterCore
 
     /// <summary>Creates a router whose ports are still closed.</summary>
     /// <param name="settings">The router's settings.</param>
-    /// <param name="tls">The certificates of its port and its links.</param>
+    /// <param name="tls">The certificates of the router's port and links.</param>
     /// <param name="hasShards">Whether several masters share the keys.</param>
     /// <param name="secret">The cluster's secret; empty if it has none.</param>
     /// <param name="machine">The router's clock and network.</param>
-    /// <param name="self">Its actor, which receives <see cref="StartTicker"/> and <see cref="HostsCompared"/>.</param>
+    /// <param name="self">The router's actor, which receives <see cref="StartTicker"/> and <see cref="HostsCompared"/>.</param>
     /// <param name="log">The router's log.</param>
     /// <param name="status">Provides the cluster's status for operators.</param>
     public RouterCore(
@@ -63,7 +63,7 @@ internal sealed class RouterCore
 
     private bool HasShards { get; }
 
-    /// <summary>Opens the ports.</summary>
+    /// <summary>Opens the router's client ports.</summary>
     /// <exception cref="PortException">A port cannot be opened.</exception>
     public Listening Open()
     {
@@ -107,7 +107,7 @@ internal sealed class RouterCore
         }
     }
 
-    /// <summary>Closes the ports and all connections.</summary>
+    /// <summary>Closes the router's ports and all its connections.</summary>
     public void Close()
     {
         _listener?.Dispose();
@@ -118,7 +118,7 @@ internal sealed class RouterCore
         }
     }
 
-    /// <summary>The shards or their masters have changed.</summary>
+    /// <summary>Handles a change of the shards or their masters.</summary>
     public void OnShards(ClusterView view)
     {
         if (!HasShards)
@@ -138,7 +138,7 @@ internal sealed class RouterCore
         OnEachLoop(loop => loop.SetShards(view));
     }
 
-    /// <summary>A sentinel has named a master.</summary>
+    /// <summary>Handles a sentinel's notice that names a master.</summary>
     public void OnMasterChanged(MasterChanged change)
     {
         if (HasShards || change.MasterName != _settings.MasterName)
@@ -160,10 +160,10 @@ internal sealed class RouterCore
         }
     }
 
-    /// <summary>The lookup that <see cref="OnMasterChanged"/> began has ended.</summary>
+    /// <summary>Handles the result of the host name lookup that <see cref="OnMasterChanged"/> began.</summary>
     public void OnHostsCompared(HostsCompared compared) => Hear(compared.AreSame ? compared.Known : compared.Heard);
 
-    /// <summary>A master is about to give up its role.</summary>
+    /// <summary>Handles a sentinel's notice that a master is about to give up its role.</summary>
     public void OnMasterLeaves(HandoverNotice leaves)
     {
         if (HasShards || leaves.MasterName == _settings.MasterName)
@@ -193,7 +193,7 @@ internal sealed class RouterCore
         ? [.. map.Shards.Select(view.Find).OfType<Shard>().Select(shard => (shard.Name, (HostPort?)shard.Master.Address))]
         : [("of all shards", null)];
 
-    /// <summary>Runs on the accepting thread, which any exception other than a lost connection would end.</summary>
+    /// <summary>Accepts a router's client. Runs on the accepting thread, which any exception other than a lost connection would end.</summary>
     private void Accept(ConnectedSocket socket)
     {
         try
@@ -239,5 +239,5 @@ internal sealed class RouterCore
     }
 }
 
-/// <summary>To the router: whether a newly reported master is the known one under another host name.</summary>
+/// <summary>Notifies the router whether a newly reported master is the known master under another host name.</summary>
 internal sealed record HostsCompared(MasterAddress Known, MasterAddress Heard, bool AreSame);

@@ -5,10 +5,10 @@ using AkkaKv.Routing;
 namespace AkkaKv.Node.Router;
 
 /// <summary>The services that all loops of one router share.</summary>
-/// <param name="Machine">The machine.</param>
+/// <param name="Machine">The router's clock, network and worker threads.</param>
 /// <param name="Router">The router's actor, which runs the timers.</param>
 /// <param name="LinkTls">The certificates for connections to masters; null: without TLS.</param>
-/// <param name="Log">The log.</param>
+/// <param name="Log">The router's log.</param>
 internal sealed record RouterContext(Machine Machine, IMailbox Router, TlsContext? LinkTls, ILog Log)
 {
     /// <summary>Counts the bytes of clients and masters.</summary>
@@ -23,10 +23,7 @@ internal sealed record RouterContext(Machine Machine, IMailbox Router, TlsContex
 /// </summary>
 internal sealed class RouterLoopHost : IRouterHost
 {
-    /// <summary>
-    /// A machine that loses power does not close its connections. If its node comes back as master, only a keepalive probe ends those on which the router is
-    /// just waiting.
-    /// </summary>
+    /// <summary>The TCP keepalive time of connections to masters. A machine that loses power does not close its connections. If its node comes back as master, only a keepalive probe ends the connections on which the router is just waiting.</summary>
     private const int KeepaliveSeconds = 10;
 
     private readonly Lock _gate = new();
@@ -38,7 +35,7 @@ internal sealed class RouterLoopHost : IRouterHost
     private readonly Action _flush;
     private bool _isFlushDue;
 
-    /// <summary>Creates the loop of one socket thread.</summary>
+    /// <summary>Creates the router loop of one socket thread.</summary>
     public RouterLoopHost(RouterContext context, RouterSharedState common, bool hasShards, int thread)
     {
         (_context, _thread, _flush) = (context, thread, FlushAtEndOfRound);
@@ -47,13 +44,13 @@ internal sealed class RouterLoopHost : IRouterHost
         _cron = new Ticker(context.Router, RouterLoop.CronInterval, () => Ask(Loop.Cron));
     }
 
-    /// <summary>To be used only inside <see cref="Enter"/>, <see cref="Run"/> or <see cref="Ask"/>.</summary>
+    /// <summary>The router loop. Use it only inside <see cref="Enter"/>, <see cref="Run"/> or <see cref="Ask"/>.</summary>
     public RouterLoop Loop { get; }
 
     /// <summary>The connections that a drain has not closed yet. To be used like <see cref="Loop"/>.</summary>
     public LingeringSockets Lingering { get; } = new();
 
-    /// <summary>Locks the loop until the result is disposed.</summary>
+    /// <summary>Locks the router loop until the result is disposed.</summary>
     public Turn Enter()
     {
         _gate.Enter();
@@ -61,7 +58,7 @@ internal sealed class RouterLoopHost : IRouterHost
         return new Turn(this);
     }
 
-    /// <summary>Runs work on the loop. Sockets report some events from inside the loop's own calls, and those wait until it returns.</summary>
+    /// <summary>Runs work on the router loop. Sockets report some events from inside the loop's own calls, and those events wait until the call returns.</summary>
     public void Run(Action work)
     {
         if (_gate.IsHeldByCurrentThread)
@@ -74,14 +71,14 @@ internal sealed class RouterLoopHost : IRouterHost
         Guarded(work);
     }
 
-    /// <summary>Like <see cref="Run"/>, but returns a result. Must be called from outside the loop.</summary>
+    /// <summary>Runs a function on the router loop like <see cref="Run"/>, and returns its result. Must be called from outside the loop.</summary>
     public T Ask<T>(Func<T> question)
     {
         using var turn = Enter();
         return question();
     }
 
-    /// <summary>Takes over a client's socket.</summary>
+    /// <summary>Adds a new client's socket to the router loop.</summary>
     public void Accept(ConnectedSocket connected, Action ended)
     {
         connected.PreferredThread = _thread;
@@ -105,7 +102,7 @@ internal sealed class RouterLoopHost : IRouterHost
         socket.StartReceiving();
     }
 
-    /// <summary>Logs an exception that the loop has thrown.</summary>
+    /// <summary>Logs an exception that the router loop has thrown.</summary>
     public void OnDefect(Exception defect) => _context.Log.Error(defect, "A defect inside the server, in the router; it goes on");
 
     void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside)

@@ -21,7 +21,7 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
             return;
         }
 
-        // Check again after setting the flag, because the rest may have been sent in between.
+        // Check the unsent bytes again after setting the flag, because they may have been sent in between.
         _wantsDrained = true;
         if (UnsentBytes == 0)
         {

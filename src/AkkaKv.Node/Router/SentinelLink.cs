@@ -7,17 +7,17 @@ namespace AkkaKv.Node.Router;
 
 /// <summary>A router's link to one sentinel, which survives the loss of its connections.</summary>
 /// <param name="sentinel">The sentinel's RESP port.</param>
-/// <param name="masterName">The master to ask for.</param>
-/// <param name="tls">The certificates; null: without TLS.</param>
-/// <param name="network">Opens the connections.</param>
+/// <param name="masterName">The name of the master whose address is requested from the sentinel.</param>
+/// <param name="tls">The certificates for the connection to the sentinel; null without TLS.</param>
+/// <param name="network">The network on which the connections to the sentinel are opened.</param>
 /// <param name="self">The link's actor, which receives the sentinel's answers, <see cref="SentinelReached"/> and <see cref="SentinelLost"/>.</param>
-/// <param name="log">The link's log.</param>
+/// <param name="log">The log of the link to the sentinel.</param>
 internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsContext? tls, INetwork network, IMailbox self, ILog log)
 {
-    /// <summary>The pause before the next attempt to connect.</summary>
+    /// <summary>The pause before the next attempt to connect to the sentinel.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The polling interval, needed because a connection that died silently delivers no events.</summary>
+    /// <summary>How often the sentinel is polled for the master. Polling is needed because a connection that died silently delivers no events.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
@@ -25,10 +25,10 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
     private bool _isClosed;
     private bool _wasReachable = true;
 
-    /// <summary>Begins an attempt to connect. It ends with one <see cref="SentinelLost"/>, when it fails or the connection breaks.</summary>
+    /// <summary>Begins an attempt to connect to the sentinel. The attempt ends with one <see cref="SentinelLost"/>, when it fails or the connection breaks.</summary>
     public void Connect() => network.Connect(new ConnectRequest(sentinel.Host, sentinel.Port, tls), OnConnectEnded);
 
-    /// <summary>Asks for the master again.</summary>
+    /// <summary>Asks the sentinel for the master's address again.</summary>
     public void Poll() => _subscription?.Ask();
 
     /// <summary>Logs a lost connection, but not every failed attempt during an outage.</summary>
@@ -42,7 +42,7 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
         _wasReachable = lost.WasConnected;
     }
 
-    /// <summary>Closes the connection, including one that is still being opened.</summary>
+    /// <summary>Closes the connection to the sentinel, even if it is still being opened.</summary>
     public void Close()
     {
         lock (_gate)
@@ -53,7 +53,7 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
         _subscription?.Close();
     }
 
-    /// <summary>Runs on a thread of the network.</summary>
+    /// <summary>Handles the result of an attempt to connect to the sentinel. Runs on a network thread.</summary>
     private void OnConnectEnded(ConnectResult result)
     {
         if (!result.IsConnected)

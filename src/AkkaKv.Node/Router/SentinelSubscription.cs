@@ -9,8 +9,8 @@ namespace AkkaKv.Node.Router;
 /// One connection to a sentinel's RESP port. It subscribes to <c>+switch-master</c> and asks for the master as any client would, so it works with Redis
 /// Sentinel too.
 /// </summary>
-/// <param name="socket">The connection.</param>
-/// <param name="masterName">The master to ask for.</param>
+/// <param name="socket">The socket connected to the sentinel.</param>
+/// <param name="masterName">The name of the master whose address is requested from the sentinel.</param>
 /// <param name="link">Receives each answer as <see cref="MasterChanged"/>, and <see cref="SentinelLost"/> at the end.</param>
 internal sealed class SentinelSubscription(ConnectedSocket socket, string masterName, IMailbox link) : TcpConnection(socket, new TrafficCounters())
 {

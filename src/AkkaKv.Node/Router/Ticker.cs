@@ -1,17 +1,17 @@
 namespace AkkaKv.Node.Router;
 
 /// <summary>Periodic work that runs only while it is needed, so that an idle router has no timer.</summary>
-/// <param name="router">Receives <see cref="StartTicker"/>, and then calls <see cref="Tick"/> periodically.</param>
-/// <param name="interval">The period.</param>
-/// <param name="work">The work; returns whether it must run again.</param>
+/// <param name="router">The router's mailbox, which receives <see cref="StartTicker"/> and then calls <see cref="Tick"/> periodically.</param>
+/// <param name="interval">The interval between two runs of the periodic work.</param>
+/// <param name="work">The periodic work; returns whether it must run again.</param>
 internal sealed class Ticker(IMailbox router, TimeSpan interval, Func<bool> work)
 {
     private int _isRunning;
 
-    /// <summary>The period.</summary>
+    /// <summary>The interval between two runs of the periodic work.</summary>
     public TimeSpan Interval => interval;
 
-    /// <summary>Starts the ticks unless they are running. Safe from any thread.</summary>
+    /// <summary>Starts the periodic work's timer unless it is running. Safe from any thread.</summary>
     public void Request()
     {
         if (Volatile.Read(ref _isRunning) == 0 && Interlocked.Exchange(ref _isRunning, 1) == 0)
@@ -20,7 +20,7 @@ internal sealed class Ticker(IMailbox router, TimeSpan interval, Func<bool> work
         }
     }
 
-    /// <summary>Runs the work. Returns false if the timer is to be cancelled.</summary>
+    /// <summary>Runs the periodic work once. Returns false if the timer is to be cancelled.</summary>
     public bool Tick()
     {
         if (work())
@@ -40,5 +40,5 @@ internal sealed class Ticker(IMailbox router, TimeSpan interval, Func<bool> work
     }
 }
 
-/// <summary>To the router: start the timer of this ticker.</summary>
+/// <summary>Asks the router to start the timer of the given periodic work.</summary>
 internal sealed record StartTicker(Ticker Ticker);

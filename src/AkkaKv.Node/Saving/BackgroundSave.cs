@@ -19,12 +19,12 @@ internal sealed class BackgroundSave : IKeyspaceWork
     private bool _isAbandoned;
     private bool _isCleared;
 
-    /// <param name="machine">Gives the clock and the workers.</param>
-    /// <param name="dump">The RDB.</param>
-    /// <param name="file">The file to write.</param>
+    /// <param name="machine">Provides the clock and the worker threads.</param>
+    /// <param name="dump">Produces the snapshot's bytes in RDB format.</param>
+    /// <param name="file">The RDB file to write.</param>
     /// <param name="keyspace">The keyspace's mailbox.</param>
     /// <param name="changes">The keyspace's change count when the snapshot began.</param>
-    /// <param name="finished">Called on the keyspace's turn at the end, with what went wrong or null.</param>
+    /// <param name="finished">Called on the keyspace's turn when the background save ends, with an error text or null.</param>
     public BackgroundSave(Machine machine, SnapshotDump dump, RdbFile file, IMailbox keyspace, long changes, Action<BackgroundSave, string?> finished)
     {
         (_dump, _keyspace, Changes, _finished) = (dump, keyspace, changes, finished);
@@ -35,19 +35,19 @@ internal sealed class BackgroundSave : IKeyspaceWork
     /// <summary>The keyspace's change count when the snapshot began.</summary>
     public long Changes { get; }
 
-    /// <summary>Whether the save was cancelled.</summary>
+    /// <summary>Whether the background save was cancelled.</summary>
     public bool IsCancelled { get; private set; }
 
-    /// <summary>How long the save has been running.</summary>
+    /// <summary>How long the background save has been running.</summary>
     public TimeSpan Elapsed => _clock.Since(_startedAt);
 
-    /// <summary>Keys written so far.</summary>
+    /// <summary>The number of keys that the background save has written so far.</summary>
     public long KeyCount => _dump.KeyCount;
 
-    /// <summary>Keys to be written.</summary>
+    /// <summary>The total number of keys that the background save has to write.</summary>
     public long KeysTotal => _dump.KeysTotal;
 
-    /// <summary>Starts the save.</summary>
+    /// <summary>Starts the background save.</summary>
     public void Start()
     {
         _writer.Start();
@@ -61,7 +61,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
         Abandon();
     }
 
-    /// <summary>Cancels the save. The old file stays.</summary>
+    /// <summary>Cancels the background save. The previous RDB file stays.</summary>
     public void Cancel()
     {
         if (IsCancelled)

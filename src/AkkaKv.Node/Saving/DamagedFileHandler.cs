@@ -8,20 +8,20 @@ namespace AkkaKv.Node.Saving;
 /// and starts as if it had a new disk: it does not count, and cannot lead, until it has resynchronised. Otherwise the files stay and the node does not start.
 /// Runs outside the keyspace.
 /// </summary>
-/// <param name="machine">The node's machine.</param>
-/// <param name="files">The node's files.</param>
+/// <param name="machine">The node's clock, disk and network.</param>
+/// <param name="files">The node's data files.</param>
 /// <param name="quorum">The node's name and the members; null: the shard has no quorum.</param>
 /// <param name="shard">Returns the current facts about the shard, on any thread.</param>
-/// <param name="others">Asks the other members.</param>
-/// <param name="log">The log.</param>
+/// <param name="others">Asks the other quorum members for their replication state.</param>
+/// <param name="log">The log for messages about the damaged files.</param>
 internal sealed class DamagedFileHandler(
     Machine machine, DataFiles files, QuorumReport? quorum, Func<OwnShardIdentity> shard, MemberInfoClient others, ILog log)
 {
     private const string Repair = "Restore a backup. To keep the commands before the damage in the last increment instead, copy the files and truncate that "
         + "increment at the named offset.";
 
-    /// <summary>Moves the files aside if the shard can do without them.</summary>
-    /// <param name="damage">What is wrong with the files.</param>
+    /// <summary>Moves the damaged data files aside if the shard can do without them.</summary>
+    /// <param name="damage">A description of the damage in the data files.</param>
     /// <param name="done">
     /// Called once, on any thread: with null if the files are out of the way, or else with why the node does not start and what to do.
     /// </param>
@@ -48,7 +48,7 @@ internal sealed class DamagedFileHandler(
                 return;
             }
 
-            // The answers arrive on a thread of the network, which must not wait for the disk.
+            // The other members' answers arrive on a network thread, which must not wait for the disk.
             machine.Workers.RunLong("loader", () => done(Move(damage)));
         }
     }

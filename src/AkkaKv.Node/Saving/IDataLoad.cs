@@ -8,22 +8,22 @@ namespace AkkaKv.Node.Saving;
 /// <summary>Data that are loaded from files when a node starts, into a store of their own.</summary>
 internal interface IDataLoad : IDisposable
 {
-    /// <summary>The keys loaded so far.</summary>
+    /// <summary>The store with the keys loaded so far.</summary>
     Store Store { get; }
 
     /// <summary>The progress of the load, for INFO. Safe from any thread.</summary>
     LoadingFacts Facts { get; }
 
-    /// <summary>Keys loaded.</summary>
+    /// <summary>The number of keys loaded from the data files.</summary>
     long KeyCount { get; }
 
-    /// <summary>Keys left out because they had expired.</summary>
+    /// <summary>The number of keys that were not loaded because they had expired.</summary>
     long ExpiredCount { get; }
 
-    /// <summary>The texts of the libraries of functions.</summary>
+    /// <summary>The source code of the loaded function libraries.</summary>
     IReadOnlyList<byte[]> FunctionLibraries { get; }
 
-    /// <summary>The search indexes.</summary>
+    /// <summary>The search indexes defined in the loaded files.</summary>
     IndexSet Indexes { get; }
 
     /// <summary>The modules whose data were skipped.</summary>
@@ -35,7 +35,7 @@ internal interface IDataLoad : IDisposable
     /// <summary>After an error: whether the content of a file is wrong, as opposed to a disk or a permission that fails.</summary>
     bool IsDamaged { get; }
 
-    /// <summary>Loads everything on this thread; returns what is wrong, or null.</summary>
+    /// <summary>Loads the data files on the calling thread. Returns an error text, or null.</summary>
     /// <exception cref="OperationCanceledException">The load was cancelled. The files are unchanged.</exception>
     string? Load(CancellationToken cancellation = default);
 }

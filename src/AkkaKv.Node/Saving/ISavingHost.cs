@@ -4,13 +4,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>
-/// The data node, as the classes that save and load its data see it. They are built before the engine, which calls them, so their constructors must not read
-/// it.
-/// </summary>
+/// <summary>The services that a data node offers to the classes that save and load its data. Those classes are built before the engine, which calls them, so their constructors must not read the engine.</summary>
 internal interface ISavingHost
 {
-    /// <summary>The engine over the node's data.</summary>
+    /// <summary>The command engine that operates on the node's data.</summary>
     CommandEngine Engine { get; }
 
     /// <summary>Whether a client or the master waits for an fsync.</summary>

@@ -50,7 +50,7 @@ internal sealed class NodePersistence
         _lastSaveSeconds = _clock.UtcNow.ToUnixTimeSeconds();
     }
 
-    /// <summary>The node's file.</summary>
+    /// <summary>The node's RDB file.</summary>
     public RdbFile File => _file;
 
     /// <summary>All data files of the node.</summary>
@@ -60,7 +60,7 @@ internal sealed class NodePersistence
     /// <summary>Whether a wrong checksum of a file is an error.</summary>
     public bool VerifiesChecksum => _checksum;
 
-    /// <summary>False until the data are loaded. Nothing is saved before that.</summary>
+    /// <summary>Whether the node's data are loaded. Nothing is saved before that.</summary>
     public bool IsReady { get; set; }
 
     /// <summary>The numbers of keys loaded, and skipped as expired, at the start.</summary>
@@ -98,7 +98,7 @@ internal sealed class NodePersistence
         set => _context.Running.Rdb = value;
     }
 
-    /// <summary>SAVE and BGSAVE.</summary>
+    /// <summary>Implements SAVE and BGSAVE.</summary>
     public SaveResult Save(SaveKind kind)
     {
         if (Running is not null)
@@ -132,7 +132,7 @@ internal sealed class NodePersistence
         return Begin() ? SaveResult.Done : SaveResult.Failed("ERR too many snapshots are being taken at this moment, try again later");
     }
 
-    /// <summary>BGSAVE CANCEL.</summary>
+    /// <summary>Implements BGSAVE CANCEL.</summary>
     public SaveResult CancelSave()
     {
         var result = Running is not null ? SaveResult.Done : _isScheduled ? SaveResult.Scheduled : SaveResult.NothingToCancel;
@@ -145,7 +145,7 @@ internal sealed class NodePersistence
     /// Keeps the RDB file, the append-only file and quorum.json, as they are on the disk now, in a new directory below <c>kept</c>, and logs where and why. The
     /// node's own files remain. Returns what went wrong, or null; after an error the caller must not destroy the data.
     /// </summary>
-    /// <param name="reason">Why, as a clause for the log: "the node is about to load the data of ...".</param>
+    /// <param name="reason">Why the files are kept, as a clause for the log: "the node is about to load the data of ...".</param>
     /// <param name="keepsAppending">
     /// Whether commands that must not reach the kept set (deletions, for example) will be appended to the present append-only file. Its last increment is then
     /// copied, not linked.
@@ -169,7 +169,7 @@ internal sealed class NodePersistence
     }
 
     /// <summary>Saves at shutdown. Returns why stopping now would lose data, or null.</summary>
-    /// <param name="save">Whether to save; null: if there are save points.</param>
+    /// <param name="save">Whether to save at shutdown; null saves only if save points are configured.</param>
     public string? SaveAtEnd(bool? save)
     {
         if (!IsReady)
@@ -326,7 +326,7 @@ internal sealed class NodePersistence
         }
     }
 
-    /// <summary>Saves while the keyspace waits; returns what went wrong, or null.</summary>
+    /// <summary>Saves the RDB file while the keyspace waits. Returns an error text, or null.</summary>
     private string? SaveNow(bool isInCommand = false)
     {
         _lastTryAt = _clock.Nanoseconds;
@@ -355,7 +355,7 @@ internal sealed class NodePersistence
         }
     }
 
-    /// <param name="snapshot">What to write.</param>
+    /// <param name="snapshot">The snapshot of the store to write to the RDB file.</param>
     /// <param name="isInCommand">Whether a command is running. It is not in the replication stream yet, so the data match no offset.</param>
     private SnapshotDump Dump(StoreSnapshot snapshot, bool isInCommand = false)
     {

@@ -10,8 +10,8 @@ internal static class OverwrittenDataBackup
     /// <summary>Keeps the files aside, with a new snapshot if no append-only file has the data. Returns what went wrong, or null.</summary>
     /// <param name="disk">The node's disk.</param>
     /// <param name="persistence">The node's RDB file.</param>
-    /// <param name="aof">Its append-only file.</param>
-    /// <param name="reason">Why, as a clause for the log.</param>
+    /// <param name="aof">The node's append-only file.</param>
+    /// <param name="reason">Why the data are kept aside, as a clause for the log.</param>
     public static string? Keep(IDisk disk, NodePersistence persistence, NodeAof aof, string reason)
     {
         if (aof.IsComplete && aof.Flush() is null)
@@ -28,7 +28,7 @@ internal static class OverwrittenDataBackup
 
         try
         {
-            // A node that saves no snapshots must not load this one at its next start.
+            // A node that had no RDB file must not load the backup's snapshot at its next start.
             if (!hadSnapshot)
             {
                 disk.Delete(path);

@@ -23,8 +23,8 @@ internal sealed class RdbFileLoad : IDataLoad
     private long _loadedBytes;
     private long _totalBytes;
 
-    /// <param name="machine">The node's machine.</param>
-    /// <param name="file">The file, which exists.</param>
+    /// <param name="machine">The node's clock and disk.</param>
+    /// <param name="file">The RDB file to load, which must exist.</param>
     /// <param name="store">The empty store to load into.</param>
     /// <param name="use">Converts the file's LRU or LFU data into access clocks.</param>
     /// <param name="verifyChecksum">Whether a wrong checksum is an error.</param>
@@ -37,19 +37,19 @@ internal sealed class RdbFileLoad : IDataLoad
         _reader = new RdbReader(_loader, RdbLimits.Default with { VerifyChecksum = verifyChecksum });
     }
 
-    /// <summary>The keys loaded so far.</summary>
+    /// <summary>The store with the keys loaded so far.</summary>
     public Store Store { get; }
 
     /// <summary>The progress of the load, for INFO.</summary>
     public LoadingFacts Facts => new(_startedAtMs, Interlocked.Read(ref _totalBytes), Interlocked.Read(ref _loadedBytes));
 
-    /// <summary>Keys loaded.</summary>
+    /// <summary>The number of keys loaded from the RDB file.</summary>
     public long KeyCount => _reader.KeyCount - _reader.EmptyKeyCount - _loader.ExpiredCount;
 
-    /// <summary>Keys left out because they had expired.</summary>
+    /// <summary>The number of keys that were not loaded because they had expired.</summary>
     public long ExpiredCount => _loader.ExpiredCount;
 
-    /// <summary>The texts of the libraries of functions.</summary>
+    /// <summary>The source code of the function libraries in the RDB file.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
 
     /// <inheritdoc/>

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Saving;
 /// <summary>The loading half of DEBUG RELOAD. It blocks the keyspace.</summary>
 internal static class RdbReload
 {
-    /// <summary>Loads the file instead of the engine's data, or in addition to them. Returns the error reply, or null.</summary>
+    /// <summary>Loads the RDB file instead of the engine's data, or in addition to them. Returns the error reply, or null.</summary>
     public static string? Run(RdbFileLoad load, CommandEngine engine, ReloadOptions options)
     {
         if (load.Load() is { } problem)

@@ -1,9 +1,9 @@
 namespace AkkaKv.Node.Saving;
 
-/// <summary>A node's background saves. As in Redis, neither kind begins while the other runs. Used on the keyspace's turn.</summary>
+/// <summary>A node's background saves: BGSAVE and the AOF rewrite. As in Redis, neither begins while the other runs. Used on the keyspace's turn.</summary>
 internal sealed class RunningSaves
 {
-    /// <summary>The save to the RDB file, or null.</summary>
+    /// <summary>The running background save to the RDB file, or null.</summary>
     public BackgroundSave? Rdb { get; set; }
 
     /// <summary>The save of a new base for the append-only file, or null.</summary>

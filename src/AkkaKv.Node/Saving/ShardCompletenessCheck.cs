@@ -11,9 +11,7 @@ internal sealed record OwnShardIdentity(string ClusterId, string Name, string? M
 /// <summary>Decides from the other members' <c>INFO replication</c> whether a shard has every acknowledged write without this node.</summary>
 internal static class ShardCompletenessCheck
 {
-    /// <summary>
-    /// True if a master serves, or if a majority of all members has kept every write that it confirmed: each acknowledged write is then on one of them.
-    /// </summary>
+    /// <summary>Whether the shard has every acknowledged write without this node. That holds if a master serves, or if a majority of all members has kept every write that it confirmed: each acknowledged write is then on one of those members.</summary>
     /// <param name="self">This node's name among the members.</param>
     /// <param name="memberCount">How many members the shard has, this node included.</param>
     /// <param name="answers">The other members' INFO replies; empty for one that did not answer.</param>
@@ -22,7 +20,7 @@ internal static class ShardCompletenessCheck
         var whole = 0;
         foreach (var lines in answers.Select(answer => answer.Split("\r\n")))
         {
-            // The address may belong to another shard by now.
+            // Check the answering node's member list, because its address may belong to another shard by now.
             var standing = Array.Find(lines, line => line.StartsWith("quorum_standing:", StringComparison.Ordinal))?.Split(',') ?? [];
             if (Array.Find(standing, field => field.StartsWith("members=", StringComparison.Ordinal)) is not { } members
                 || !members["members=".Length..].Split(' ').Contains(self))
@@ -44,7 +42,7 @@ internal static class ShardCompletenessCheck
         return whole > memberCount / 2;
     }
 
-    /// <summary>True if the answer is that of the shard's master, and it serves. The shard may have replaced this node and all members that it knew.</summary>
+    /// <summary>Whether an INFO reply comes from the shard's master, and that master serves. The shard may have replaced this node and all members that this node knew.</summary>
     public static bool IsServedBy(OwnShardIdentity shard, string answer)
     {
         var lines = answer.Split("\r\n");

@@ -7,23 +7,23 @@ namespace AkkaKv.Node.Saving;
 /// Asks the other members of a quorum and the present master, in rounds, until their answers prove a complete <see cref="ShardCompletenessCheck"/> or the time
 /// is over.
 /// </summary>
-/// <param name="machine">The node's machine.</param>
+/// <param name="machine">The node's clock, timers and network.</param>
 /// <param name="own">The node's name and the members.</param>
 /// <param name="shard">Returns the current facts about the shard, on any thread.</param>
-/// <param name="others">Asks one member.</param>
-/// <param name="done">Called once, on any thread, with whether there is such a copy.</param>
-/// <param name="cancellation">Ends the search before its next round.</param>
+/// <param name="others">Asks one quorum member for its replication state.</param>
+/// <param name="done">Called once, on any thread, with whether the other nodes have every acknowledged write.</param>
+/// <param name="cancellation">Stops asking the other quorum members before the next round.</param>
 internal sealed class ShardCompletenessProbe(
     Machine machine, QuorumReport own, Func<OwnShardIdentity> shard, MemberInfoClient others, Action<bool> done, CancellationToken cancellation)
 {
-    /// <summary>The other nodes may be starting at the same time.</summary>
+    /// <summary>How long the other quorum members are asked, because they may be starting at the same time.</summary>
     private static readonly TimeSpan WaitTimeMax = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly long _startedAt = machine.Clock.Nanoseconds;
 
-    /// <summary>Begins a round.</summary>
+    /// <summary>Begins a round of asking the other quorum members for their replication state.</summary>
     public void Ask()
     {
         if (cancellation.IsCancellationRequested)

@@ -17,11 +17,11 @@ namespace AkkaKv.Node.Saving;
 /// its master. A file that cannot be loaded aborts the start, unless <see cref="DamagedFileHandler"/> moves it aside. A shutdown cancels the load. Everything
 /// but the loading runs on the keyspace's turn.
 /// </summary>
-/// <param name="context">The node.</param>
-/// <param name="persistence">Its RDB file.</param>
-/// <param name="aof">Its append-only file.</param>
-/// <param name="settings">Its settings.</param>
-/// <param name="replication">Gets the history of the data.</param>
+/// <param name="context">The data node's services for saving and loading.</param>
+/// <param name="persistence">The node's RDB file.</param>
+/// <param name="aof">The node's append-only file.</param>
+/// <param name="settings">The node's persistence settings.</param>
+/// <param name="replication">Receives the replication history of the loaded data.</param>
 /// <param name="ended">Called on the keyspace's turn when the load has succeeded or failed.</param>
 internal sealed class StartupLoad(
     SavingContext context, NodePersistence persistence, NodeAof aof, NodeSettings settings, ReplicationController replication, Action ended)
@@ -43,7 +43,7 @@ internal sealed class StartupLoad(
     /// <summary>Whether the data cannot be loaded, so that the node is about to end.</summary>
     public bool HasFailed => _failure is not null;
 
-    /// <summary>Begins the load, or completes at once if there is no file.</summary>
+    /// <summary>Begins loading the node's data files, or completes at once if there is no file.</summary>
     /// <param name="dropExpired">Whether expired keys are skipped. They are loaded anyway if the file has a replication history.</param>
     public void Begin(bool dropExpired)
     {
@@ -139,7 +139,7 @@ internal sealed class StartupLoad(
     /// <summary>Cancels the load because the node is stopping. <see cref="Facts"/> becomes null when the files are released.</summary>
     public void Abandon() => _abandoned.Cancel();
 
-    /// <summary>Reads two references to values that never change, so any thread may call it.</summary>
+    /// <summary>Describes the node's shard. It reads two references to values that never change, so any thread may call it.</summary>
     private OwnShardIdentity DescribeShard() =>
         new(replication.ClusterId, settings.Replication.MasterName,
             replication.Upstream is { } master ? new HostPort(master.Host, master.Port).ToString() : null);
@@ -215,12 +215,12 @@ internal sealed class StartupLoad(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The load itself reports the error.
+            // Ignore the file error here: loading the files reports it.
             return TimeSpan.Zero;
         }
     }
 
-    /// <summary>The settings, including changes by CONFIG SET.</summary>
+    /// <summary>The current persistence settings, including changes by CONFIG SET.</summary>
     private SettingValues PersistenceNow => settings.Values
         .With(Setting.AofLoadTruncated, context.Engine.Settings.Get(Setting.AofLoadTruncated))
         .With(Setting.RdbCompression, context.Engine.Settings.Get(Setting.RdbCompression));

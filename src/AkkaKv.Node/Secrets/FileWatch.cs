@@ -22,17 +22,17 @@ public sealed class FileWatch : IDisposable
     internal FileWatch(string what, Func<FileContents> read, Func<FileContents, string?> apply, ILog log) =>
         (_what, _read, _apply, _log) = (what, read, apply, log);
 
-    /// <summary>Why the current files could not be applied; null if they were.</summary>
+    /// <summary>Why the watched files' current contents could not be applied; null if they were.</summary>
     public string? Problem => _problem;
 
-    /// <summary>Whether there is a <see cref="Problem"/>.</summary>
+    /// <summary>Whether the watched files' current contents could not be applied; see <see cref="Problem"/>.</summary>
     public bool HasFailed => _problem is not null;
 
     internal bool IsDisposed => _isDisposed;
 
     internal bool AwaitsSecondRead => _equalReads == 1;
 
-    /// <summary>Ends the watch after the poll that may be running.</summary>
+    /// <summary>Stops watching the files, after any poll that is running.</summary>
     public void Dispose() => _isDisposed = true;
 
     internal void Poll()

@@ -3,10 +3,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.Secrets;
 
 /// <summary>Polls the secret and certificate files of one node. Safe from any thread.</summary>
-/// <remarks>
-/// It compares contents, because Kubernetes swaps a symbolic link above the files, which neither timestamps nor inotify show reliably. A read may block on a
-/// network file system, so the watcher has its own thread, started with the first watch.
-/// </remarks>
+/// <remarks>The file watcher compares contents, because Kubernetes swaps a symbolic link above the files, which neither timestamps nor inotify show reliably. A read may block on a network file system, so the watcher has its own thread, started with the first watch.</remarks>
 public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
 {
     private const int PeriodMs = 1000;
@@ -18,8 +15,8 @@ public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
     private bool _isDisposed;
 
     /// <summary>Watches a group of files that belong together.</summary>
-    /// <param name="what">Names the group in the log.</param>
-    /// <param name="paths">Lists the files, at every poll.</param>
+    /// <param name="what">The name of the group of files in the log.</param>
+    /// <param name="paths">Lists the files to watch; called at every poll.</param>
     /// <param name="apply">
     /// Applies the contents on the watcher's thread, and returns an error text or null. It is also called for the initial contents, which may have changed
     /// since the caller read them.
@@ -40,7 +37,7 @@ public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
         return watch;
     }
 
-    /// <summary>Ends all watches and the thread.</summary>
+    /// <summary>Stops watching all files, and ends the polling thread.</summary>
     public void Dispose()
     {
         lock (_lock)

@@ -13,7 +13,7 @@ public sealed class SecretReloader(IEnumerable<SecretFile> files, FileWatcher wa
             .Select(file => watcher.Watch(file.Setting, () => file.Paths, contents => Apply(file, contents, log), log)),
     ];
 
-    /// <summary>Whether one of the files is currently unusable. Safe from any thread.</summary>
+    /// <summary>Whether one of the secret files is currently unusable. Safe from any thread.</summary>
     public bool HasFailed => _watches.Any(watch => watch.HasFailed);
 
     private static string? Apply(SecretFile file, FileContents contents, ILog log)

@@ -12,7 +12,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// </summary>
 /// <param name="settings">The sentinel's settings.</param>
 /// <param name="profile">The sentinel's options.</param>
-/// <param name="masters">The watched masters.</param>
+/// <param name="masters">The masters that the sentinel watches.</param>
 /// <param name="assignments">The shard assignments; null if the shards are declared.</param>
 /// <param name="log">The sentinel's log.</param>
 internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, ShardAssignerHost? assignments, ILog log)
@@ -115,10 +115,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         return _sharing.Explain(view, now);
     }
 
-    /// <summary>
-    /// Whether the sentinels created this shard. One that has never had slots is not in the map, so its name and nodes distinguish it from a master that an
-    /// operator added.
-    /// </summary>
+    /// <summary>Whether the sentinels created the given shard. A shard that has never had slots is not in the slot map, so its name and nodes distinguish it from a master that an operator added.</summary>
     private static bool WasCreatedBySentinels(MasterSummary master, NodeAnnouncement announcement, ClusterView view)
     {
         var node = new HostPort(announcement.Host, announcement.Port);

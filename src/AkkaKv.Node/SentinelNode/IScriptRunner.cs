@@ -5,10 +5,10 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>The state of the notification and reconfiguration scripts, for a sentinel's commands.</summary>
 internal interface IScriptRunner
 {
-    /// <summary>The running and queued scripts.</summary>
+    /// <summary>The sentinel's running and queued notification and reconfiguration scripts.</summary>
     IReadOnlyList<ScriptJob> Jobs { get; }
 
-    /// <summary>The number of running scripts.</summary>
+    /// <summary>The number of running notification and reconfiguration scripts.</summary>
     int RunningCount { get; }
 
     /// <summary>Applies the script timeouts that SENTINEL DEBUG has changed.</summary>

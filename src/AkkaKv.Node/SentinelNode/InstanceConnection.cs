@@ -24,7 +24,7 @@ internal sealed class InstanceConnection : TcpConnection
         _monitor = monitor;
     }
 
-    /// <summary>Sends one command.</summary>
+    /// <summary>Sends one command to the data node.</summary>
     public void SendCommand(CommandTag tag, IReadOnlyList<string> arguments)
     {
         _awaited.Enqueue(tag);

@@ -1,16 +1,16 @@
 namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Decides when the <see cref="SentinelStateJournal"/> is written: one write at a time, and again a second after a failure.</summary>
-/// <param name="journal">The journal.</param>
+/// <param name="journal">The sentinel's state journal to write.</param>
 /// <param name="turns">The sentinel actor's scheduler.</param>
-/// <param name="failed">Called with the reason when a write fails.</param>
+/// <param name="failed">Called with the reason when a write of the sentinel's state fails.</param>
 internal sealed class JournalWriter(SentinelStateJournal journal, ITurnScheduler turns, Action<string> failed)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private bool _isScheduled;
 
-    /// <summary>Schedules a write after the messages already in the mailbox, so that their changes share one fsync.</summary>
+    /// <summary>Schedules a write of the sentinel's state after the messages already in the mailbox, so that their changes share one fsync.</summary>
     public void Schedule()
     {
         if (_isScheduled)

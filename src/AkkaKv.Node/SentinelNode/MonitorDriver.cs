@@ -9,18 +9,15 @@ namespace AkkaKv.Node.SentinelNode;
 /// Steps a <see cref="MasterMonitor"/> and performs its effects in order. When its state must be durable first, later effects wait until the sentinel has
 /// written it.
 /// </summary>
-/// <param name="monitor">The monitor.</param>
-/// <param name="links">The monitor's connections.</param>
-/// <param name="sentinel">Writes the state, and carries messages to peers, nodes and clients.</param>
+/// <param name="monitor">The state machine that monitors one master.</param>
+/// <param name="links">The monitor's connections to data nodes.</param>
+/// <param name="sentinel">The sentinel's mailbox, which saves the monitor's state and carries messages to peers, nodes and clients.</param>
 /// <param name="slotMap">Returns the version of the last slot map that the sentinel accepted.</param>
 /// <param name="turns">The actor's timers.</param>
-/// <param name="clock">The time.</param>
+/// <param name="clock">The sentinel's clock.</param>
 internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, ITurnScheduler turns, IClock clock)
 {
-    /// <summary>
-    /// How long all effects wait for the disk. After that, those that reveal no unsaved state go ahead: a full disk must not make a master look dead or end its
-    /// lease.
-    /// </summary>
+    /// <summary>How long all of a monitor's effects wait for the disk. After that, the effects that reveal no unsaved state go ahead: a full disk must not make a master look dead or end its lease.</summary>
     private const long DiskWaitMaxMs = 100;
 
     private readonly SentinelOutbox _outbox = new();
@@ -33,7 +30,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     private bool _isDiskLate;
     private LeaseGrant? _lastGrant;
 
-    /// <summary>Gives the monitor an input.</summary>
+    /// <summary>Passes an input to the master's monitor, and performs the resulting effects.</summary>
     public void Step(SentinelInput input)
     {
         monitor.Step(clock.SentinelMs(), input, _outbox);
@@ -55,7 +52,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         ScheduleDeadline();
     }
 
-    /// <summary>A master asks for its lease, returns it or wants to be replaced.</summary>
+    /// <summary>Handles a master's message that requests its lease, returns the lease, or asks for a replacement.</summary>
     public void OnLeaseMessage(LeaseMessageForwarded forwarded)
     {
         if (forwarded.Message is LeaseRequest request)
@@ -66,7 +63,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         Step(new LeaseMessageArrived(forwarded.Message));
     }
 
-    /// <summary>Resumes the effects after the state was saved.</summary>
+    /// <summary>Resumes the monitor's waiting effects after its state was saved.</summary>
     public void OnPersisted(StatePersisted persisted)
     {
         if (persisted.Ticket == _awaitedTicket)
@@ -186,7 +183,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
                 sentinel.Post(answer.Answered);
                 break;
             default:
-                // Messages to peers, events, announcements and replies: the sentinel knows the receivers.
+                // Forward messages to peers, events, announcements and replies to the sentinel, which knows their receivers.
                 sentinel.Post(effect);
                 break;
         }
@@ -236,7 +233,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     }
 
     /// <summary>A reply that is queued behind the effects of its command.</summary>
-    /// <param name="Answered">The reply.</param>
+    /// <param name="Answered">The monitor's reply to a client's command.</param>
     /// <param name="IsChange">Whether the command changed state that must be saved.</param>
     /// <param name="IsVote">Whether the reply may reveal this sentinel's vote, which must be durable before it is revealed.</param>
     private sealed record HeldAnswer(CommandAnswered Answered, bool IsChange, bool IsVote);

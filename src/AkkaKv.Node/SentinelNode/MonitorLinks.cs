@@ -10,9 +10,9 @@ namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>A monitor's RESP connections, keyed by its link numbers. Translates their events into monitor inputs.</summary>
 /// <param name="monitor">The monitor's actor.</param>
-/// <param name="network">The network.</param>
-/// <param name="tls">The certificates; null: without TLS.</param>
-/// <param name="traffic">Counts the bytes.</param>
+/// <param name="network">The network on which the monitor's connections are opened.</param>
+/// <param name="tls">The certificates for the monitor's connections; null without TLS.</param>
+/// <param name="traffic">Counts the bytes of the monitor's connections.</param>
 internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContext? tls, TrafficCounters traffic)
 {
     private readonly Dictionary<int, InstanceConnection> _links = [];
@@ -38,21 +38,21 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
         return new ReplyArrived(reply.Link, reply.Tag, kind, kind == ReplyKind.Other ? "" : reply.Value.Text);
     }
 
-    /// <summary>Begins to connect. The actor gets a <see cref="ConnectEnded"/>.</summary>
+    /// <summary>Begins to open a connection for the monitor. The monitor's actor gets a <see cref="ConnectEnded"/>.</summary>
     public void Open(OpenLink open)
     {
         _connecting.Add(open.Link);
         _connects.Connect(new ConnectRequest(open.Address.Host, open.Address.Port, tls), result => monitor.Post(new ConnectEnded(open, result)));
     }
 
-    /// <summary>Takes the connection over, and returns the inputs for the monitor.</summary>
+    /// <summary>Handles the end of an attempt to connect, and returns the resulting inputs for the monitor.</summary>
     public SentinelInput[] OnConnectEnded(ConnectEnded ended)
     {
         var (link, host, result) = (ended.Open.Link, ended.Open.Address.Host, ended.Result);
         _connects.Take(result.Socket);
         if (!_connecting.Remove(link))
         {
-            // The monitor has abandoned this attempt.
+            // Close the socket, because the monitor has abandoned this attempt to connect.
             result.Socket?.Dispose();
             return [];
         }
@@ -71,13 +71,13 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
         return inputs;
     }
 
-    /// <summary>A connection has ended. Returns null if the monitor has closed it already.</summary>
+    /// <summary>Converts the end of a connection into a monitor input. Returns null if the monitor has closed the connection already.</summary>
     public LinkLost? OnEnded(LinkEnded ended) => _links.Remove(ended.Link) ? new LinkLost(ended.Link, LinkFailure.Reset) : null;
 
     /// <summary>Sends a command, unless its connection has ended.</summary>
     public void Send(SendCommand send) => _links.GetValueOrDefault(send.Link)?.SendCommand(send.Tag, send.Arguments);
 
-    /// <summary>Closes a connection, or abandons the attempt.</summary>
+    /// <summary>Closes one of the monitor's connections, or abandons the attempt to open it.</summary>
     public void Close(int link)
     {
         _connecting.Remove(link);

@@ -8,9 +8,9 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>
 /// Translates between cluster messages and the monitors: routes node reports to the monitors concerned, and sends the masters' addresses to the nodes.
 /// </summary>
-/// <param name="masters">The watched masters.</param>
+/// <param name="masters">The masters that the sentinel watches.</param>
 /// <param name="peers">The other sentinels.</param>
-/// <param name="shards">Null if the cluster has no shards.</param>
+/// <param name="shards">The sentinel's management of the shards; null if the cluster has no shards.</param>
 /// <param name="ownNode">This node's actor, which forwards messages to the other nodes.</param>
 internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers peers, SentinelShards? shards, IMailbox ownNode)
 {
@@ -43,7 +43,7 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
         }
     }
 
-    /// <summary>A data node reports its status.</summary>
+    /// <summary>Handles a data node's status report.</summary>
     public void OnStatus(DataNodeStatus status)
     {
         shards?.Hear(status);
@@ -51,7 +51,7 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
         masters.TellAbout(news.Address, news.MasterAddress, new NodeStatusArrived(news));
     }
 
-    /// <summary>A data node or router reports later failovers than this sentinel knows.</summary>
+    /// <summary>Handles a data node's or router's report of later failovers than this sentinel knows.</summary>
     public void OnShardsRecalled(ShardsUpdate told)
     {
         foreach (var shard in told.Shards)
@@ -60,14 +60,14 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
         }
     }
 
-    /// <summary>A data node is alive, but too busy to answer PING.</summary>
+    /// <summary>Handles a notice that a data node is alive, but too busy to answer PING.</summary>
     public void OnBusy(KeyspaceBusyNotice node)
     {
         var address = new HostPort(node.Host, node.Port);
         masters.TellAbout(address, master: null, new NodeBusyReported(address, node.RunId, node.ForMs));
     }
 
-    /// <summary>A master reports its load.</summary>
+    /// <summary>Handles a master's load report.</summary>
     public void OnLoad(ShardLoadReport told)
     {
         if (shards?.Hear(told) is { } share)
@@ -76,21 +76,21 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
         }
     }
 
-    /// <summary>A monitor's summary has changed.</summary>
+    /// <summary>Handles a change in a monitor's summary of its master.</summary>
     public void OnSummary(SummaryChanged changed)
     {
         masters.Update(changed.Summary);
         shards?.Hear(changed.Summary);
     }
 
-    /// <summary>A monitor has a new master.</summary>
+    /// <summary>Announces the new master that a monitor has reported.</summary>
     public void OnMaster(AnnounceMaster master)
     {
         masters.Update(master);
         ownNode.Post(Translate(master));
     }
 
-    /// <summary>A monitor is about to replace a master that still runs.</summary>
+    /// <summary>Notifies the nodes that a monitor is about to replace a master that still runs.</summary>
     public void OnHandover(AnnounceHandover handover) => ownNode.Post(new HandoverNotice(handover.MasterName));
 
     private static NodeStatus Translate(DataNodeStatus status) => new(

@@ -11,12 +11,12 @@ namespace AkkaKv.Node.SentinelNode;
 /// The clients of the sentinel's RESP port and their pending requests. Each client is answered in order: while a monitor handles one request, the next ones
 /// wait.
 /// </summary>
-/// <param name="masters">The watched masters.</param>
+/// <param name="masters">The masters that the sentinel watches.</param>
 /// <param name="directory">The state that SENTINEL commands work on.</param>
 /// <param name="statistics">Provides the process figures for INFO.</param>
-/// <param name="shutdown">Performs SHUTDOWN.</param>
-/// <param name="access">The users.</param>
-/// <param name="clock">The time.</param>
+/// <param name="shutdown">Performs the SHUTDOWN command.</param>
+/// <param name="access">The users that may log in on the sentinel's port.</param>
+/// <param name="clock">The sentinel's clock.</param>
 internal sealed class SentinelClients(
     WatchedMasters masters, SentinelDirectory directory, SentinelStatistics statistics, Action shutdown, PortAccess access, IClock clock)
 {
@@ -41,7 +41,7 @@ internal sealed class SentinelClients(
 
     private static ReadOnlySpan<byte> MonitorFailed => "-ERR The monitor of this master failed and was replaced; the command may not have been executed\r\n"u8;
 
-    /// <summary>A client has connected.</summary>
+    /// <summary>Registers a client that has connected to the sentinel.</summary>
     public void Add(SentinelClientConnection connection)
     {
         var session = new SentinelSession(
@@ -58,13 +58,13 @@ internal sealed class SentinelClients(
         connection.StartReceiving();
     }
 
-    /// <summary>A client has disconnected.</summary>
+    /// <summary>Removes a client that has disconnected from the sentinel.</summary>
     public void Remove(SentinelClientConnection connection) => _clients.Remove(connection);
 
-    /// <summary>The sections of INFO; all when none is named.</summary>
+    /// <summary>Builds the named sections of the sentinel's INFO; all sections if none is named.</summary>
     public string Describe(ReadOnlySpan<string> sections) => SentinelInfo.Write(sections, statistics.Collect(this), masters.Masters);
 
-    /// <summary>Ends all connections.</summary>
+    /// <summary>Closes the connections of all the sentinel's clients.</summary>
     public void Close()
     {
         foreach (var connection in _clients.Keys)
@@ -96,7 +96,7 @@ internal sealed class SentinelClients(
         Continue(client);
     }
 
-    /// <summary>A monitor answered.</summary>
+    /// <summary>Handles a monitor's answer to a client's command.</summary>
     public void OnAnswer(CommandAnswered answer)
     {
         if (!_tickets.TryGetValue(answer.Ticket, out var ticket))
@@ -218,7 +218,7 @@ internal sealed class SentinelClients(
                     masters.Find(greeting.MasterName)?.Post(new RedisHelloArrived(request[2]));
                 }
 
-                // Redis Sentinel always answers 1.
+                // Redis Sentinel always answers PUBLISH with 1.
                 reply.Integer(1);
                 break;
             case "client" when request.Is(1, "list"):
@@ -294,7 +294,7 @@ internal sealed class SentinelClients(
         Continue(client);
     }
 
-    /// <summary>CLIENT KILL address, or CLIENT KILL with filters.</summary>
+    /// <summary>Implements CLIENT KILL, with an address or with filters.</summary>
     private void Kill(Client killer, SentinelArguments request)
     {
         var reply = killer.Session.Reply;

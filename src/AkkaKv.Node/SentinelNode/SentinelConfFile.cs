@@ -11,21 +11,21 @@ namespace AkkaKv.Node.SentinelNode;
 /// The sentinel.conf that a sentinel was started with. Like Redis Sentinel, the sentinel writes its state there, because operators and scripts look up the
 /// master in that file. The next start uses the sentinel's own state file instead, so a failed write is harmless and nothing waits for it.
 /// </summary>
-/// <param name="disk">The disk.</param>
+/// <param name="disk">The disk that holds sentinel.conf.</param>
 /// <param name="settings">The node's settings.</param>
-/// <param name="path">The file.</param>
-/// <param name="workers">Write the file in the background.</param>
-/// <param name="log">Gets one line if the file cannot be written.</param>
+/// <param name="path">The path of sentinel.conf.</param>
+/// <param name="workers">The worker threads that write sentinel.conf in the background.</param>
+/// <param name="log">The log, which gets one line if sentinel.conf cannot be written.</param>
 internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string path, IWorkers workers, ILog log)
 {
-    /// <summary>Writes are delayed by this time, because changes come in bursts.</summary>
+    /// <summary>How long writes of sentinel.conf are delayed, because changes come in bursts.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
     private SentinelState? _latest;
     private bool _hasFailed;
 
-    /// <summary>Writes a state soon, from another thread.</summary>
+    /// <summary>Schedules writing the sentinel's state to sentinel.conf, on another thread.</summary>
     public void Keep(SentinelState state)
     {
         if (Interlocked.Exchange(ref _latest, state) is null)
@@ -34,7 +34,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
         }
     }
 
-    /// <summary>Writes the pending state, if there is one.</summary>
+    /// <summary>Writes the pending sentinel state to sentinel.conf, if there is any.</summary>
     public void Write()
     {
         lock (_gate)
@@ -116,7 +116,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
             of.AddRange(more);
         }
 
-        // Lines are Latin-1 strings, one character per byte.
+        // Lines of sentinel.conf are Latin-1 strings, one character per byte.
         string Of(string value) => System.Text.Encoding.Latin1.GetString(System.Text.Encoding.UTF8.GetBytes($"{master.Name} {value}"));
     }
 

@@ -20,7 +20,7 @@ internal static class SentinelConfiguration
     /// </summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="remembered">The saved state; null at the very first start.</param>
-    /// <param name="random">The source of a new id.</param>
+    /// <param name="random">The random source for a new sentinel id.</param>
     public static SentinelState Identify(NodeSettings settings, SentinelState? remembered, IRandomSource random)
     {
         var declared = settings.Sentinel.Id;

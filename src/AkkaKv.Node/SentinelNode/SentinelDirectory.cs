@@ -83,6 +83,6 @@ internal sealed class SentinelDirectory(
     public bool CanExecute(string path) => ExecutableFiles.Has(machine.Disk, path);
 
     /// <inheritdoc/>
-    /// <remarks>As in Redis, the command waits for the name service if names are allowed.</remarks>
+    /// <remarks>As in Redis, a command that names a host waits for the DNS lookup if host names are allowed.</remarks>
     public bool CanResolve(string host) => IPAddress.TryParse(host, out _) || (Options.ResolveHostnames && machine.Network.CanResolve(host));
 }

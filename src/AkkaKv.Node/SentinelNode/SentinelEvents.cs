@@ -12,7 +12,7 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
     private readonly Queue<SentinelEvent> _latest = new();
     private long? _tiltSinceMs;
 
-    /// <summary>The latest events, oldest first.</summary>
+    /// <summary>The sentinel's latest events, oldest first.</summary>
     public IReadOnlyList<SentinelEvent> Latest => [.. _latest];
 
     /// <summary>For how long the sentinel has been in TILT mode; -1 if it is not.</summary>
@@ -53,7 +53,7 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
             $"Failover of {timeline.MasterName} in epoch {timeline.Epoch} from {timeline.From} to {to}: {timeline.Outcome}; ms: {timeline.Describe()}");
     }
 
-    /// <summary>Logs a line.</summary>
+    /// <summary>Writes a line to the sentinel's log at the given level.</summary>
     public void Log(EventLevel level, string line)
     {
         if (level == EventLevel.Warning)

@@ -12,15 +12,15 @@ public static class SentinelIds
 {
     private const int Digits = 40;
 
-    /// <summary>Whether a text is an id rather than a name. Redis Sentinels are declared by id, because theirs cannot be computed.</summary>
+    /// <summary>Whether a text is a sentinel id rather than a name. Redis Sentinels are declared by id, because their ids cannot be computed.</summary>
     public static bool Is(string text) => text.Length == Digits && text.All(char.IsAsciiHexDigitLower);
 
-    /// <summary>An id that no other sentinel has.</summary>
+    /// <summary>Generates a random sentinel id.</summary>
     public static string Random(IRandomSource random) => random.NextHex(Digits);
 
-    /// <summary>The id of the sentinel of that name.</summary>
-    /// <param name="clusterName"><c>akkakv.cluster.name</c>.</param>
-    /// <param name="nodeName"><c>akkakv.name</c>.</param>
+    /// <summary>Derives a sentinel's id from its cluster name and node name.</summary>
+    /// <param name="clusterName">The cluster's name, from <c>akkakv.cluster.name</c>.</param>
+    /// <param name="nodeName">The sentinel's node name, from <c>akkakv.name</c>.</param>
     public static string Of(string clusterName, string nodeName) =>
         Convert.ToHexStringLower(SHA1.HashData(Encoding.UTF8.GetBytes($"akkakv sentinel\n{clusterName}\n{nodeName}")));
 }

@@ -9,7 +9,7 @@ internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters mas
 {
     private readonly UnwatchedLeaseGrantor? _unwatched = profile.Voters is { } voters ? new UnwatchedLeaseGrantor(profile.MyId, voters) : null;
 
-    /// <summary>A message has come from a master.</summary>
+    /// <summary>Handles a master's message about its lease.</summary>
     public void OnMessage(LeaseMessage message, IMailbox master)
     {
         if (message is LeaseRequest request && ClusterIds.Conflict(profile.ClusterId, request.ClusterId))

@@ -34,7 +34,7 @@ internal sealed class SentinelLogins(NodeSettings settings)
     /// <summary>The configured <c>sentinel-pass</c>. Options are written to the state file, so a password from a file is not among them.</summary>
     public string PeerOption => settings.IsFromFile(settings.Sentinel.PeerPassword) ? "" : settings.Sentinel.PeerPassword.Current;
 
-    /// <summary>The state with outdated passwords replaced by the configured ones.</summary>
+    /// <summary>Returns the sentinel's state with outdated passwords replaced by the configured passwords.</summary>
     public SentinelState Refresh(SentinelState state, ILog log)
     {
         var mark = PasswordFingerprint.Of(settings.Sentinel.PeerPassword.Current);

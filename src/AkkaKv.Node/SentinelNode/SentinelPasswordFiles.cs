@@ -35,14 +35,14 @@ internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMast
         }
     }
 
-    /// <summary>Stops watching the files.</summary>
+    /// <summary>Stops watching the sentinel's password files.</summary>
     public void Dispose() => _subscriptions.ForEach(subscription => subscription.Dispose());
 
     private void OnChange(RotatingSecret secret, Action apply) => _subscriptions.Add(secret.Subscribe(_ => turns.Post(apply)));
 
     private void RefreshLogins()
     {
-        // No need to save now, because the next start computes the same result.
+        // The refreshed passwords need not be saved now, because the next start computes the same result.
         journal.Change(profile.Logins.Refresh(journal.State, log));
         if (journal.State.Options is { } options)
         {

@@ -14,7 +14,7 @@ internal sealed class SentinelPort(
 
     private IListener? _listener;
 
-    /// <summary>Opens the port, but does not accept yet.</summary>
+    /// <summary>Opens the sentinel's port, but does not accept connections yet.</summary>
     /// <exception cref="PortException">The port cannot be opened.</exception>
     public IPEndPoint Open()
     {
@@ -25,10 +25,10 @@ internal sealed class SentinelPort(
     /// <summary>Starts accepting connections.</summary>
     public void Start() => _listener?.Start();
 
-    /// <summary>A client has connected.</summary>
+    /// <summary>Handles a client that has connected to the sentinel's port.</summary>
     public void OnAccepted(ClientAccepted accepted) => clients.Add(new SentinelClientConnection(accepted.Socket, traffic, sentinel));
 
-    /// <summary>Closes the port and all connections.</summary>
+    /// <summary>Closes the sentinel's port and all its client connections.</summary>
     public void Close()
     {
         _listener?.Dispose();

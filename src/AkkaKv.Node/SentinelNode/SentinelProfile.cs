@@ -10,7 +10,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>A sentinel's identity and settings that apply to all its masters. After changing a property, the caller must notify the monitors.</summary>
 internal sealed class SentinelProfile
 {
-    /// <summary>The profile at the start.</summary>
+    /// <summary>Builds the sentinel's initial profile from its settings and saved state.</summary>
     public SentinelProfile(NodeSettings settings, SentinelState state)
     {
         Settings = settings.Sentinel;
@@ -25,7 +25,7 @@ internal sealed class SentinelProfile
         ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "";
     }
 
-    /// <summary>The configuration.</summary>
+    /// <summary>The sentinel's configured settings.</summary>
     public SentinelSettings Settings { get; }
 
     /// <summary>The Redis version that the sentinel reports.</summary>
@@ -43,7 +43,7 @@ internal sealed class SentinelProfile
     /// <summary>The settings of a master that is added at run time.</summary>
     public MasterSettings MasterDefaults { get; }
 
-    /// <summary>The sentinel's outgoing logins.</summary>
+    /// <summary>The credentials for the sentinel's outgoing connections.</summary>
     public SentinelLogins Logins { get; }
 
     /// <summary>The options that SENTINEL CONFIG SET changes.</summary>
@@ -52,13 +52,13 @@ internal sealed class SentinelProfile
     /// <summary>The timings that SENTINEL DEBUG changes.</summary>
     public SentinelTimings Timings { get; set; }
 
-    /// <summary>See <see cref="ClusterIds"/>.</summary>
+    /// <summary>The cluster id that this sentinel claims; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId { get; set; }
 
     /// <summary>The port that the sentinel listens on; null until it does.</summary>
     public int? ListeningPort { get; set; }
 
-    /// <summary>How this sentinel presents itself.</summary>
+    /// <summary>The identity that this sentinel announces to other sentinels.</summary>
     public SentinelIdentity Identity
     {
         get

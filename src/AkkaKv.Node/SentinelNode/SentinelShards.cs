@@ -49,21 +49,21 @@ internal sealed class SentinelShards
         ScheduleStep();
     }
 
-    /// <summary>A data node asks for a change of the slot map.</summary>
+    /// <summary>Handles a data node's request to change the slot map.</summary>
     public void Hear(SlotChangeRequest asked)
     {
         Slots.Change(asked.Change);
         ScheduleStep();
     }
 
-    /// <summary>A data node sends its saved slot map.</summary>
+    /// <summary>Handles the saved slot map that a data node has sent.</summary>
     public void Hear(SlotMapResponse recalled)
     {
         Slots.Hear(recalled);
         Step(null);
     }
 
-    /// <summary>A node has announced itself.</summary>
+    /// <summary>Handles a node's announcement of its roles and shard.</summary>
     public void Hear(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
         Slots.Hear(announcement, sender, _profile.ClusterId);
@@ -76,7 +76,7 @@ internal sealed class SentinelShards
         ScheduleStep();
     }
 
-    /// <summary>A data node reports its status.</summary>
+    /// <summary>Handles a data node's status report.</summary>
     public void Hear(DataNodeStatus status)
     {
         _growth.Hear(status, Slots.View, Now);
@@ -84,7 +84,7 @@ internal sealed class SentinelShards
         _assignments?.Hear(status, Slots.View, Now);
     }
 
-    /// <summary>A monitor's summary has changed.</summary>
+    /// <summary>Handles a change in a monitor's summary of its master.</summary>
     public void Hear(MasterSummary summary)
     {
         if (_growth.HasShard(summary.Name))

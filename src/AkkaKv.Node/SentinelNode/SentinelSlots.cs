@@ -9,12 +9,12 @@ namespace AkkaKv.Node.SentinelNode;
 /// A sentinel's management of the slot map: agrees on it with the other sentinels, saves the agreement's state, and sends each shard's slots and nodes to all
 /// nodes.
 /// </summary>
-/// <param name="agreement">This sentinel's part in the agreement.</param>
+/// <param name="agreement">This sentinel's part in the consensus on the slot map.</param>
 /// <param name="journal">The sentinel's persistent state.</param>
-/// <param name="writer">Writes the journal.</param>
+/// <param name="writer">Schedules the writes of the sentinel's state journal.</param>
 /// <param name="peers">The other sentinels.</param>
 /// <param name="ownNode">This node's actor, which forwards updates to all nodes.</param>
-/// <param name="clock">The time.</param>
+/// <param name="clock">The sentinel's clock.</param>
 /// <param name="log">The node's log.</param>
 internal sealed class SentinelSlots(
     SlotMapConsensus agreement, SentinelStateJournal journal, JournalWriter writer, SentinelPeers peers, IMailbox ownNode, IClock clock, ILog log)
@@ -33,13 +33,13 @@ internal sealed class SentinelSlots(
     /// <summary>The view that this sentinel sends to the nodes.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
-    /// <summary>See <see cref="SlotMapConsensus.AcceptedVersion"/>. Safe from any thread.</summary>
+    /// <summary>The version of the last slot map that this sentinel accepted; see <see cref="SlotMapConsensus.AcceptedVersion"/>. Safe from any thread.</summary>
     public long AcceptedVersion => Volatile.Read(ref _acceptedVersion);
 
     /// <summary>When <see cref="Step"/> has to be called again at the latest.</summary>
     public long NextDeadline => agreement.NextDeadline;
 
-    /// <summary>A message came, or time has passed.</summary>
+    /// <summary>Advances the consensus on the slot map with another sentinel's message, or after a timer if the message is null.</summary>
     public void Step(SlotMessage? message)
     {
         agreement.Step(clock.SentinelMs(), message, _outbox);
@@ -61,8 +61,8 @@ internal sealed class SentinelSlots(
         log.Warning("The cluster waits for its slot map: {0}. Start the missing processes", obstacle);
     }
 
-    /// <summary>A process has announced itself. A data node of this cluster that has seen a newer map than this sentinel is asked for it.</summary>
-    /// <param name="announcement">The announcement.</param>
+    /// <summary>Handles a process's announcement. If a data node of this cluster has seen a newer slot map than this sentinel, asks that node for the map.</summary>
+    /// <param name="announcement">The announcement of the other process.</param>
     /// <param name="node">The announcing node's actor.</param>
     /// <param name="clusterId">The cluster id that this sentinel claims.</param>
     public void Hear(NodeAnnouncement announcement, IMailbox node, string clusterId)
@@ -148,7 +148,7 @@ internal sealed class SentinelSlots(
         Step(null);
     }
 
-    /// <summary>A master is not watched any more. Its shard is gone, unless it has slots.</summary>
+    /// <summary>Forgets a master that is no longer watched. Its shard is removed too, unless the shard has slots.</summary>
     public void Forget(string masterName)
     {
         var view = View.Only([.. View.Shards.Where(shard => shard.Name != masterName)]);

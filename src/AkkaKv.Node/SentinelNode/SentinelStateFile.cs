@@ -9,13 +9,13 @@ internal sealed class SentinelStateFile(IDisk disk, string directory)
 {
     private readonly StateFile _file = new(disk, directory, "sentinel.json");
 
-    /// <summary>The file's path.</summary>
+    /// <summary>The path of sentinel.json.</summary>
     public string FilePath => _file.FilePath;
 
-    /// <summary>Reads the state; null when there is none yet.</summary>
-    /// <exception cref="FormatException">The file is damaged; its path is in the message.</exception>
-    /// <exception cref="IOException">The file cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
+    /// <summary>Reads the sentinel's state from sentinel.json; null if the file does not exist yet.</summary>
+    /// <exception cref="FormatException">The file sentinel.json is damaged; its path is in the message.</exception>
+    /// <exception cref="IOException">The file sentinel.json cannot be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission to read sentinel.json is denied.</exception>
     public SentinelState? Read()
     {
         if (_file.Read() is not { } bytes)
@@ -33,8 +33,8 @@ internal sealed class SentinelStateFile(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Replaces the state. After it returns, the new state survives a power loss.</summary>
-    /// <exception cref="IOException">The write failed; the old state is still there.</exception>
-    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
+    /// <summary>Replaces the sentinel's state in sentinel.json. After this method returns, the new state survives a power loss.</summary>
+    /// <exception cref="IOException">Writing sentinel.json failed; the old state is still there.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission to write sentinel.json is denied.</exception>
     public void Write(SentinelState state) => _file.Write(SentinelStateCodec.Encode(state));
 }

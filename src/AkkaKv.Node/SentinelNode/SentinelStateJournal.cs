@@ -15,10 +15,10 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
     private RunningWrite? _running;
     private bool _isFailing;
 
-    /// <summary>The state that the file holds, or will hold after the next write.</summary>
+    /// <summary>The sentinel state that sentinel.json holds, or will hold after the next write.</summary>
     public SentinelState State { get; private set; } = state;
 
-    /// <summary>Whether there are changes that no write has picked up.</summary>
+    /// <summary>Whether the sentinel's state has changes that no write has picked up.</summary>
     public bool IsDirty { get; private set; }
 
     /// <summary>Reads the sentinel's state. If the sentinel was started with a sentinel.conf, that file is kept up to date from now on.</summary>
@@ -34,7 +34,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         return new SentinelStateJournal(file, confFile, state, machine.Workers, log);
     }
 
-    /// <summary>Changes the state; the callback comes when the change is durable.</summary>
+    /// <summary>Changes the sentinel's state; the callback runs when the change is durable.</summary>
     public void Change(SentinelState next, Action? whenDurable = null)
     {
         State = next;
@@ -45,7 +45,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         }
     }
 
-    /// <summary>Starts to write the state, unless a write is running.</summary>
+    /// <summary>Starts to write the sentinel's state, unless a write is running.</summary>
     /// <param name="ended">Called on another thread when it is time for <see cref="EndWrite"/>.</param>
     public void BeginWrite(Action ended)
     {
@@ -138,9 +138,9 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         }
     }
 
-    /// <param name="State">The state being written.</param>
+    /// <param name="State">The sentinel state being written.</param>
     /// <param name="CallbackCount">The number of waiting callbacks whose changes this write contains.</param>
-    /// <param name="Outcome">Set by the writing thread.</param>
+    /// <param name="Outcome">The result of the write, set by the writing thread.</param>
     private sealed record RunningWrite(SentinelState State, int CallbackCount, WriteOutcome Outcome);
 
     private sealed class WriteOutcome

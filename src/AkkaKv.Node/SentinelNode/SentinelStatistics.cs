@@ -14,7 +14,7 @@ internal sealed class SentinelStatistics(
     private readonly string _runId = machine.Random.NextHex(RunIdDigits);
     private readonly long _startedAtMs = machine.Clock.SentinelMs();
 
-    /// <summary>Collects the current values.</summary>
+    /// <summary>Collects the current values for the sentinel's INFO.</summary>
     public SentinelFacts Collect(SentinelClients clients)
     {
         var usage = machine.Process.MeasureUsage();

@@ -9,10 +9,10 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>Passes the data nodes' reports to <see cref="ShardAssigner"/>, and sends its shard assignments to the nodes.</summary>
 /// <param name="settings">The sentinel's settings.</param>
 /// <param name="wanted">The wanted shard size.</param>
-/// <param name="profile">Knows the cluster's id.</param>
-/// <param name="masters">The watched masters.</param>
+/// <param name="profile">The sentinel's profile, which provides the cluster id.</param>
+/// <param name="masters">The masters that the sentinel watches.</param>
 /// <param name="slots">The slot map and the shards.</param>
-/// <param name="links">Reaches the nodes.</param>
+/// <param name="links">Provides the mailboxes of the other nodes.</param>
 /// <param name="log">The sentinel's log.</param>
 internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings wanted, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots,
     IClusterLinks links, ILog log) : IAssignmentEffects

@@ -5,13 +5,13 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Runs each monitor in an actor of its own.</summary>
+/// <summary>Runs each master's monitor in an actor of its own.</summary>
 internal interface IMonitorHost
 {
     /// <summary>Starts an actor, which creates the monitor in its own turn.</summary>
     IMailbox Start(string masterName, Func<MasterMonitor> create);
 
-    /// <summary>Stops the actor permanently.</summary>
+    /// <summary>Stops a monitor's actor permanently.</summary>
     void Stop(IMailbox monitor);
 }
 
@@ -23,7 +23,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     private readonly Dictionary<HostPort, string> _shardNames = [];
     private ILookup<HostPort, string>? _namesByNode;
 
-    /// <summary>The masters, ordered by name.</summary>
+    /// <summary>The summaries of the watched masters, ordered by name.</summary>
     public IReadOnlyList<MasterSummary> Masters => [.. _entries.Values.Select(entry => entry.Summary)];
 
     /// <summary>The latest announced address of each master.</summary>
@@ -102,9 +102,9 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <summary>
     /// Sends a message to the monitors that know a data node. If none does, it goes to all, because the node may be known under another address.
     /// </summary>
-    /// <param name="node">The node.</param>
-    /// <param name="master">The master that it follows; null: none.</param>
-    /// <param name="news">The message.</param>
+    /// <param name="node">The address of the data node that the message concerns.</param>
+    /// <param name="master">The master that the data node follows; null if it follows none.</param>
+    /// <param name="news">The message for the monitors.</param>
     public void TellAbout(HostPort node, HostPort? master, SentinelInput news)
     {
         // Route by the node's own shard: its master may have moved to another shard, whose monitor would mistake the node for its replica.
@@ -130,7 +130,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     }
 
     /// <summary>Records a data node's shard, and notifies the monitors of other shards that it is no longer their replica or master.</summary>
-    /// <param name="node">The node.</param>
+    /// <param name="node">The data node's address.</param>
     /// <param name="masterName">The node's shard; empty if it has none.</param>
     /// <param name="view">Provides the slot map. A shard that neither has nor awaits slots needs no new master, because it is about to be removed.</param>
     public void RecordShard(HostPort node, string masterName, ClusterView view)
@@ -164,7 +164,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <summary>Forgets the shard of a data node that has stopped reporting.</summary>
     public void Forget(HostPort node) => _shardNames.Remove(node);
 
-    /// <summary>A monitor's summary has changed.</summary>
+    /// <summary>Stores a monitor's changed summary of its master.</summary>
     public void Update(MasterSummary summary)
     {
         if (_entries.GetValueOrDefault(summary.Name) is { } entry)
@@ -175,7 +175,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         _namesByNode = null;
     }
 
-    /// <summary>A master has another address now.</summary>
+    /// <summary>Stores the new address of a watched master.</summary>
     public void Update(AnnounceMaster announcement)
     {
         if (_entries.GetValueOrDefault(announcement.MasterName) is { } entry)

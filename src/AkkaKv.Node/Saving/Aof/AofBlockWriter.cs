@@ -9,14 +9,14 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <param name="scout">A cursor on the stream that only this class uses, for reading ahead.</param>
 internal sealed class AofBlockWriter(ReplicationCursor scout)
 {
-    /// <summary>A block up to this size takes one system call, together with its line.</summary>
+    /// <summary>The largest block that is written with one system call, together with its checksum line.</summary>
     private const int GatheredMax = 64 * 1024;
 
     private readonly byte[] _gathered = new byte[AofChecksum.LineLengthMax + GatheredMax];
     private long? _validLength;
 
     /// <summary>Writes the next bytes of the stream, which end between two commands, and advances <paramref name="next"/> over them.</summary>
-    /// <exception cref="IOException">The disk is full, or broken. The cursor has not moved.</exception>
+    /// <exception cref="IOException">The disk is full or broken. The stream cursor has not moved.</exception>
     public void Write(IAofFile file, ReplicationCursor next, long length)
     {
         CutOffInvalid(file);
@@ -34,7 +34,7 @@ internal sealed class AofBlockWriter(ReplicationCursor scout)
         next.GoTo(scout);
     }
 
-    /// <summary>Truncates the file: now, or before the next write if the disk fails.</summary>
+    /// <summary>Truncates the append-only file: now, or before the next write if the disk fails.</summary>
     public void TakeBack(IAofFile file, long length)
     {
         _validLength = length;
@@ -44,7 +44,7 @@ internal sealed class AofBlockWriter(ReplicationCursor scout)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The caller reports the error that led here.
+            // Ignore a failed truncation: the caller reports the write error that made it necessary.
         }
     }
 

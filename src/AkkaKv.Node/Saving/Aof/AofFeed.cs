@@ -25,10 +25,10 @@ internal sealed class AofFeed
     private bool _hasTimestamps;
     private bool _keepsByFsync;
 
-    /// <param name="context">The node.</param>
-    /// <param name="policy"><c>appendfsync</c>.</param>
-    /// <param name="hasTimestamps"><c>aof-timestamp-enabled</c>.</param>
-    /// <param name="commits">Holds the replies that wait for the file.</param>
+    /// <param name="context">The data node's services for saving and loading.</param>
+    /// <param name="policy">The <c>appendfsync</c> setting.</param>
+    /// <param name="hasTimestamps">The <c>aof-timestamp-enabled</c> setting.</param>
+    /// <param name="commits">Holds the replies that wait for the append-only file.</param>
     /// <param name="needsRewrite">Called repeatedly while the disk works again but the file may lack acknowledged writes.</param>
     public AofFeed(SavingContext context, FsyncPolicy policy, bool hasTimestamps, CommitGate commits, Action needsRewrite)
     {
@@ -39,7 +39,7 @@ internal sealed class AofFeed
         _atRoundEnd = new FsyncAtRoundEnd(context.Machine.Network, context.Keyspace, Fsync);
     }
 
-    /// <summary>The open stream, or null.</summary>
+    /// <summary>The open stream to the append-only file, or null.</summary>
     public AofStream? Stream { get; private set; }
 
     /// <summary>The replication offset up to which the file is fsynced.</summary>
@@ -55,7 +55,7 @@ internal sealed class AofFeed
     /// <inheritdoc cref="AofMonitor.Delays"/>
     public long Delays => _monitor.Delays;
 
-    /// <summary>Changes <c>appendfsync</c>.</summary>
+    /// <summary>Applies a changed <c>appendfsync</c> setting.</summary>
     public void SetPolicy(FsyncPolicy policy)
     {
         _policy = policy;
@@ -68,7 +68,7 @@ internal sealed class AofFeed
         stream.Writer.Wake();
     }
 
-    /// <summary>Changes <c>aof-timestamp-enabled</c>.</summary>
+    /// <summary>Applies a changed <c>aof-timestamp-enabled</c> setting.</summary>
     public void SetTimestamps(bool hasTimestamps)
     {
         _hasTimestamps = hasTimestamps;
@@ -78,7 +78,7 @@ internal sealed class AofFeed
         }
     }
 
-    /// <summary>Ends the open stream and begins one in this file. No reply waits for it before <see cref="CommitGate.Use"/>.</summary>
+    /// <summary>Ends the open stream of commands and begins a new stream in the given append-only file. No reply waits for the new stream before <see cref="CommitGate.Use"/>.</summary>
     public void Open(IAofFile file)
     {
         Close();
@@ -89,7 +89,7 @@ internal sealed class AofFeed
         _monitor.Reset();
     }
 
-    /// <summary>Ends the open stream without waiting for the disk.</summary>
+    /// <summary>Ends the open stream to the append-only file without waiting for the disk.</summary>
     public void Close()
     {
         _commits.Use(null);
@@ -110,8 +110,8 @@ internal sealed class AofFeed
         Stream = null;
     }
 
-    /// <summary>To be called several times a second.</summary>
-    /// <param name="nowMs">The time of the turn.</param>
+    /// <summary>Runs the periodic work of the append-only file's stream; call several times a second.</summary>
+    /// <param name="nowMs">The time of the current keyspace turn, in milliseconds.</param>
     /// <param name="isFsyncSuspended">Whether <c>no-appendfsync-on-rewrite</c> applies now.</param>
     public void Cron(long nowMs, bool isFsyncSuspended)
     {
@@ -127,7 +127,7 @@ internal sealed class AofFeed
 
     /// <summary>At the end of a turn, hands the turn's commands to the writer.</summary>
     /// <param name="replicationOffset">The replication offset after the turn.</param>
-    /// <param name="isComplete">Whether the files have all data from before this stream began.</param>
+    /// <param name="isComplete">Whether the append-only files have all data from before the current stream began.</param>
     public void EndTurn(long replicationOffset, bool isComplete)
     {
         if (Stream is not { } stream)
@@ -156,7 +156,7 @@ internal sealed class AofFeed
 
         if (isComplete)
         {
-            // Await comes first, so that any progress after the reading of the offset is reported.
+            // Call Await before reading the offset, so that any later progress of the writer is reported.
             if (_host.AwaitsFsync)
             {
                 stream.Writer.Await();

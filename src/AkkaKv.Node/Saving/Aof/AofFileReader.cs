@@ -9,10 +9,10 @@ internal sealed class AofFileReader
     private readonly IDiskFile _file;
     private readonly byte[] _chunk = new byte[64 * 1024];
 
-    /// <param name="file">The file.</param>
+    /// <param name="file">The append-only file that is being replayed.</param>
     /// <param name="from">The file position of the first command.</param>
-    /// <param name="size">The file's size.</param>
-    /// <exception cref="IOException">The disk is broken.</exception>
+    /// <param name="size">The size of the append-only file in bytes.</param>
+    /// <exception cref="IOException">The append-only file cannot be read.</exception>
     public AofFileReader(IDiskFile file, long from, long size)
     {
         _file = file;
@@ -28,24 +28,21 @@ internal sealed class AofFileReader
         }
     }
 
-    /// <summary>
-    /// The size without the zeros at the end. After a loss of power a file can be longer than the data that reached the disk; every complete command and line
-    /// ends with a line feed.
-    /// </summary>
+    /// <summary>The append-only file's size without the zeros at its end. After a loss of power a file can be longer than the data that reached the disk; every complete command and line ends with a line feed.</summary>
     public long End { get; }
 
     /// <summary>Where the next checksum line is expected; null: the commands here may have none.</summary>
     public long? NextBlockAt { get; set; }
 
     /// <summary>Whether a block is expected at an offset, is the last one, and lacks a sector.</summary>
-    /// <exception cref="IOException">The disk is broken.</exception>
+    /// <exception cref="IOException">The append-only file cannot be read.</exception>
     public bool IsTornAt(long offset) => offset == NextBlockAt && TornBlock.IsAt(_file, offset);
 
-    /// <summary>The checksum of a part of the file.</summary>
-    /// <param name="offset">The file position of the part.</param>
-    /// <param name="length">The length of the part.</param>
+    /// <summary>Computes the checksum of a part of the append-only file.</summary>
+    /// <param name="offset">The file position of the bytes to checksum.</param>
+    /// <param name="length">The number of bytes to checksum.</param>
     /// <param name="known">The bytes that the caller has already read from <paramref name="offset"/> on.</param>
-    /// <exception cref="IOException">The disk is broken.</exception>
+    /// <exception cref="IOException">The append-only file cannot be read.</exception>
     public AofChecksum Sum(long offset, long length, ReadOnlySpan<byte> known)
     {
         var checksum = default(AofChecksum).With(known[..(int)Math.Min(known.Length, length)]);

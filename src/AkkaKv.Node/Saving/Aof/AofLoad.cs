@@ -15,14 +15,14 @@ namespace AkkaKv.Node.Saving.Aof;
 /// Loads a node's append-only file and opens it for appending. If there is none yet, the first base is written from the RDB file, or empty if there is no RDB
 /// file either. So turning <c>appendonly</c> on in the settings loses nothing. (Redis starts empty in that case.)
 /// </summary>
-/// <param name="machine">The node's machine.</param>
-/// <param name="directory">The append-only file.</param>
+/// <param name="machine">The node's clock, disk and worker threads.</param>
+/// <param name="directory">The directory with the append-only file's manifest, base and increments.</param>
 /// <param name="store">The empty store to load into.</param>
 /// <param name="use">Converts between access clocks and the RDB's LRU or LFU data.</param>
 /// <param name="settings">The node's persistence settings.</param>
 /// <param name="replaySettings">Settings for the engine that replays commands.</param>
 /// <param name="rdb">Loads the RDB file into the same store; null if there is none.</param>
-/// <param name="log">The log.</param>
+/// <param name="log">The log for messages about loading the append-only file.</param>
 internal sealed class AofLoad(
     Machine machine, AofDirectory directory, Store store, IAccessClockConverter use, SettingValues settings, ServerSettings replaySettings, RdbFileLoad? rdb,
     ILog log) : IDataLoad
@@ -76,13 +76,13 @@ internal sealed class AofLoad(
     /// <inheritdoc/>
     public bool IsDamaged => _isDamaged || rdb is { IsDamaged: true };
 
-    /// <summary>Whether the node is running and its writer owns the files, so that they may only be read.</summary>
+    /// <summary>Whether the node is running and its writer owns the append-only files, so that loading may only read them.</summary>
     public bool IsLive { get; init; }
 
     /// <summary>Whether the machine has run without a break since the file was written, so that no loss of power explains zeros at its end.</summary>
     public bool IsSameBoot { get; init; }
 
-    /// <summary>After loading, the increment to append to. <see cref="TakeIncrement"/> transfers its ownership.</summary>
+    /// <summary>After loading, the incremental append-only file to append to. <see cref="TakeIncrement"/> transfers its ownership.</summary>
     public IAofFile? Increment { get; private set; }
 
     /// <inheritdoc/>
@@ -107,7 +107,7 @@ internal sealed class AofLoad(
                 var files = directory.Manifest.Loaded.ToList();
                 Interlocked.Exchange(ref _totalBytes, files.Sum(LengthOf));
 
-                // The last increment with commands may be followed by an empty one, left by a failed switch.
+                // The last incremental file with commands may be followed by an empty incremental file, left by a failed switch.
                 var last = files.FindLast(file => LengthOf(file) > 0);
 
                 // Redis and older releases write checksum lines neither in the manifest nor in increments.
@@ -149,7 +149,7 @@ internal sealed class AofLoad(
         store.Dispose();
     }
 
-    /// <summary>Transfers the ownership of the open increment to the caller.</summary>
+    /// <summary>Transfers the ownership of the open incremental append-only file to the caller.</summary>
     public IAofFile TakeIncrement()
     {
         var increment = Increment!;
@@ -206,7 +206,7 @@ internal sealed class AofLoad(
         Span<byte> magic = stackalloc byte[8];
         var isRdb = RdbReader.IsBegunBy(magic[..handle.Read(magic, 0)]);
 
-        // Without this check, an empty or zeroed base would be read as a file without commands.
+        // A base file named as RDB must begin like an RDB. Otherwise an empty or zeroed base would be read as a file without commands.
         if (!isRdb && path.EndsWith(".base.rdb", StringComparison.Ordinal))
         {
             throw new AofFormatException("the base does not begin like an RDB file");

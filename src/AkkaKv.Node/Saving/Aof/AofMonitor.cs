@@ -23,7 +23,7 @@ internal sealed class AofMonitor(ILog log)
         }
     }
 
-    /// <summary>Forgets the last error when a new stream begins.</summary>
+    /// <summary>Forgets the last disk error when a new stream to the append-only file begins.</summary>
     public void Reset() => _shownError = null;
 
     /// <summary>Logs errors and stalls as they come and go. Returns whether the disk works.</summary>

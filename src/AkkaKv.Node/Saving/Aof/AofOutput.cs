@@ -4,10 +4,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// The open file and how much of the stream it has. <see cref="AofWriter"/> decides when to write and fsync, on one thread at a time; any thread may read the
-/// offsets.
-/// </summary>
+/// <summary>The open append-only file and how much of the command stream it has. <see cref="AofWriter"/> decides when to write and fsync, on one thread at a time; any thread may read the offsets.</summary>
 /// <remarks>
 /// Offsets count the bytes of the stream; the file also has a checksum line before each write. With <c>always</c>, written bytes stay in memory until they are
 /// fsynced. After a failed fsync it is unknown which of them reached the disk, so they are truncated and written again.
@@ -27,9 +24,9 @@ internal sealed class AofOutput
     private long _writeNanosecondsMax;
     private long _fsyncNanosecondsMax;
 
-    /// <param name="stream">The stream. The file gets what is appended from now on.</param>
-    /// <param name="file">The first file.</param>
-    /// <param name="clock">Measures writes and fsyncs.</param>
+    /// <param name="stream">The stream of commands. The append-only file gets the bytes that are appended from now on.</param>
+    /// <param name="file">The first append-only file that the stream is written to.</param>
+    /// <param name="clock">The clock that times writes and fsyncs.</param>
     public AofOutput(ReplicationBuffer stream, IAofFile file, IClock clock)
     {
         _stream = stream;
@@ -63,7 +60,7 @@ internal sealed class AofOutput
         (Interlocked.Exchange(ref _writeNanosecondsMax, 0), Interlocked.Exchange(ref _fsyncNanosecondsMax, 0));
 
     /// <summary>Writes the next bytes of the stream as one block.</summary>
-    /// <param name="length">The number of bytes.</param>
+    /// <param name="length">The number of stream bytes to write.</param>
     /// <param name="keepsUntilFsync">Whether the bytes stay in memory until they are fsynced.</param>
     /// <exception cref="IOException">The disk is full or broken. No offset has moved.</exception>
     public void Write(long length, bool keepsUntilFsync)
@@ -79,7 +76,7 @@ internal sealed class AofOutput
         Remember(ref _writeNanosecondsMax, start);
     }
 
-    /// <summary>Fsyncs on this thread.</summary>
+    /// <summary>Fsyncs the append-only file on the calling thread.</summary>
     /// <exception cref="IOException">The disk is broken. <see cref="Written"/> has gone back, or <see cref="UnrepairedFsyncFailures"/> has grown.</exception>
     public void Fsync()
     {
@@ -108,7 +105,7 @@ internal sealed class AofOutput
         Remember(ref _fsyncNanosecondsMax, fsync.BegunAtNanoseconds);
         if (fsync.Failure is not null)
         {
-            // The bytes are no longer in memory, so they cannot be written again.
+            // The bytes whose fsync failed are no longer in memory, so they cannot be written again.
             Interlocked.Increment(ref _doubts);
             IsFsyncFailing = true;
             return;
@@ -118,7 +115,7 @@ internal sealed class AofOutput
         Volatile.Write(ref _fsynced, fsync.Offset);
     }
 
-    /// <summary>Closes the file, which must be fsynced, and continues in another.</summary>
+    /// <summary>Closes the current append-only file, which must be fsynced, and continues in the next file.</summary>
     public void SwitchTo(IAofFile next)
     {
         _file.Dispose();

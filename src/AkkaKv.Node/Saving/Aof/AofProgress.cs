@@ -2,14 +2,14 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Tells the keyspace that the writer has made progress. The same message is posted each time, so that nothing is allocated.</summary>
+/// <summary>Notifies the keyspace that the append-only file's writer has made progress. The same message is posted each time, so that nothing is allocated.</summary>
 /// <param name="keyspace">The keyspace's mailbox.</param>
-/// <param name="look">The action that the keyspace runs on progress.</param>
+/// <param name="look">The action that the keyspace runs when the append-only file's writer has made progress.</param>
 internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWork
 {
     private int _isPosted;
 
-    /// <summary>Posts the message, unless it is on its way already. Safe from any thread.</summary>
+    /// <summary>Notifies the keyspace of the writer's progress, unless a notice is on its way already. Safe from any thread.</summary>
     public void Notify()
     {
         if (Interlocked.Exchange(ref _isPosted, 1) == 0)
@@ -18,7 +18,7 @@ internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWor
         }
     }
 
-    /// <summary>Clears the pending flag for a new writer.</summary>
+    /// <summary>Clears the flag that marks a progress notice as pending, when a new writer starts.</summary>
     public void Reset() => Volatile.Write(ref _isPosted, 0);
 
     /// <inheritdoc/>

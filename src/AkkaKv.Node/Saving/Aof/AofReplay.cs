@@ -25,13 +25,13 @@ internal sealed class AofReplay : IDisposable
     private AofPosition? _position;
     private bool _hasRest;
 
-    /// <param name="clock">The time at which commands are executed.</param>
+    /// <param name="clock">The clock that gives the time at which replayed commands are executed.</param>
     /// <param name="store">The store to load into.</param>
     /// <param name="settings">Settings that only the replaying engine uses.</param>
     /// <param name="log">Receives warnings about data that are left out.</param>
     public AofReplay(IClock clock, Store store, ServerSettings settings, ILog? log = null)
     {
-        // The limits were enforced when the commands were first executed.
+        // Turn the limits off for the replay: they were enforced when the commands were first executed.
         settings.MaxMemory = 0;
         (_clock, _host) = (clock, new ReplayHost(clock, log));
         _engine = new CommandEngine(store, settings, _host, _host, _host, randomSeed: 1);
@@ -44,7 +44,7 @@ internal sealed class AofReplay : IDisposable
     /// <summary>The replication position of the loaded data; null if none is recorded after the last command.</summary>
     public AofPosition? Position => _hasRest ? null : _position;
 
-    /// <summary>The number of commands that returned an error. Redis ignores them too.</summary>
+    /// <summary>The number of replayed commands that returned an error. Redis ignores such errors too.</summary>
     public long FailedCount { get; private set; }
 
     /// <summary>The texts of all libraries of functions that were loaded.</summary>
@@ -59,20 +59,20 @@ internal sealed class AofReplay : IDisposable
     /// <summary>Loads the function libraries from an RDB. Returns the error, or null.</summary>
     public string? LoadFunctions(IReadOnlyList<byte[]> libraries) => _engine.Definitions.ReplaceFunctionLibraries(libraries);
 
-    /// <summary>Replays a file.</summary>
-    /// <param name="file">The file.</param>
+    /// <summary>Replays the commands of one append-only file.</summary>
+    /// <param name="file">The append-only file to replay.</param>
     /// <param name="from">The file position of the first command.</param>
-    /// <param name="size">The file's size.</param>
-    /// <param name="beginsWithBlock">Whether the file is known to begin with a checksum line, even if that is lost.</param>
-    /// <param name="progressed">Called with the number of bytes of each part that is done.</param>
-    /// <param name="cancellation">Cancels the replay.</param>
+    /// <param name="size">The size of the append-only file in bytes.</param>
+    /// <param name="beginsWithBlock">Whether the file is known to begin with a checksum line, even if that line is lost.</param>
+    /// <param name="progressed">Called with the number of bytes of each part of the file that has been replayed.</param>
+    /// <param name="cancellation">Cancels the replay of the append-only file.</param>
     /// <returns>
     /// The length of the intact part: <paramref name="size"/>, or less if an interrupted write or an open transaction follows. No command of a truncated block
     /// is executed.
     /// </returns>
     /// <exception cref="AofFormatException">The file is damaged; the message says where. The commands before the damage have been executed.</exception>
-    /// <exception cref="IOException">The disk is broken.</exception>
-    /// <exception cref="OperationCanceledException">By <paramref name="cancellation"/>.</exception>
+    /// <exception cref="IOException">The append-only file cannot be read.</exception>
+    /// <exception cref="OperationCanceledException">The replay was cancelled through <paramref name="cancellation"/>.</exception>
     public long Run(
         IDiskFile file, long from, long size, bool beginsWithBlock = false, Action<long>? progressed = null, CancellationToken cancellation = default)
     {
@@ -266,7 +266,7 @@ internal sealed class AofReplay : IDisposable
     {
         if (at < size)
         {
-            // The buffer begins with the incomplete item.
+            // The buffer begins with the incomplete command or annotation.
             var rest = new byte[(int)Math.Min(size - at, 64 * ChunkSize)];
             var length = file.Read(rest, at);
             if (!AofCommandScanner.LooksTorn(rest.AsSpan(0, length)))

@@ -10,9 +10,9 @@ namespace AkkaKv.Node.Saving.Aof;
 /// Rewrites the append-only file without a fork. A snapshot is written as the new base between requests, as BGSAVE does, while new commands go to a new
 /// increment. The manifest is replaced when the base is complete, so a failed rewrite leaves the files loadable. Used on the keyspace's turn.
 /// </summary>
-/// <param name="context">The node.</param>
-/// <param name="directory">The files.</param>
-/// <param name="schedule">Records the outcome of each attempt.</param>
+/// <param name="context">The data node's services for saving and loading.</param>
+/// <param name="directory">The directory with the append-only file's manifest, base and increments.</param>
+/// <param name="schedule">Records the outcome of each attempt to rewrite the append-only file.</param>
 /// <param name="switched">Called when the stream goes on in a new increment.</param>
 /// <param name="finished">Called at the end of a rewrite that was not cancelled, with whether it succeeded.</param>
 internal sealed class AofRewrite(
@@ -20,25 +20,25 @@ internal sealed class AofRewrite(
 {
     private RewriteKind _kind;
 
-    /// <summary>Whether a rewrite is running.</summary>
+    /// <summary>Whether a rewrite of the append-only file is running.</summary>
     public bool IsRunning => Running is not null;
 
-    /// <summary>The duration of the last rewrite; -1 if there was none.</summary>
+    /// <summary>The duration of the last AOF rewrite in seconds; -1 if there was none.</summary>
     public long LastSeconds { get; private set; } = -1;
 
-    /// <summary>The duration of the running rewrite so far; -1 if none is running.</summary>
+    /// <summary>The duration of the running AOF rewrite so far, in seconds; -1 if none is running.</summary>
     public long CurrentSeconds => Running is { } running ? (long)running.Elapsed.TotalSeconds : -1;
 
-    /// <summary>Whether the last rewrite succeeded.</summary>
+    /// <summary>Whether the last rewrite of the append-only file succeeded.</summary>
     public bool LastOk { get; private set; } = true;
 
-    /// <summary>How many rewrites have begun.</summary>
+    /// <summary>How many rewrites of the append-only file have begun.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Keys written so far.</summary>
+    /// <summary>The number of keys that the running AOF rewrite has written so far.</summary>
     public long KeyCount => Running?.KeyCount ?? 0;
 
-    /// <summary>Keys to be written.</summary>
+    /// <summary>The total number of keys that the running AOF rewrite has to write.</summary>
     public long KeysTotal => Running?.KeysTotal ?? 0;
 
     private BackgroundSave? Running
@@ -47,9 +47,9 @@ internal sealed class AofRewrite(
         set => context.Running.AofBase = value;
     }
 
-    /// <summary>Begins a rewrite between two commands. If that is not possible now, schedules it and returns false.</summary>
+    /// <summary>Begins an AOF rewrite between two commands. If that is not possible now, schedules the rewrite and returns false.</summary>
     /// <param name="kind">Where the commands go that are executed during the rewrite.</param>
-    /// <param name="stream">With <see cref="RewriteKind.Continued"/> the stream, which goes on in a new increment.</param>
+    /// <param name="stream">The stream to the append-only file, which continues in a new increment; used only with <see cref="RewriteKind.Continued"/>.</param>
     public bool TryBegin(RewriteKind kind, AofStream? stream)
     {
         if (context.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)

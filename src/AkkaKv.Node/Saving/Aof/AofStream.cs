@@ -25,9 +25,9 @@ internal sealed class AofStream
     private int _doubtsAtSwitch;
     private int _doubtsSettled;
 
-    /// <param name="machine">Gives the clock and the workers.</param>
+    /// <param name="machine">Provides the clock and the worker threads.</param>
     /// <param name="file">The file to append to.</param>
-    /// <param name="policy"><c>appendfsync</c>.</param>
+    /// <param name="policy">The <c>appendfsync</c> setting.</param>
     /// <param name="changed">Called on another thread after awaited progress, and when an error appears or clears.</param>
     public AofStream(Machine machine, IAofFile file, FsyncPolicy policy, Action changed)
     {
@@ -36,13 +36,13 @@ internal sealed class AofStream
         _clock = machine.Clock;
     }
 
-    /// <summary>The writer.</summary>
+    /// <summary>The writer that writes and fsyncs the stream to the append-only file.</summary>
     public AofWriter Writer => _writer;
 
     /// <summary>The offset of the last byte of the stream.</summary>
     public long EndOffset => _queue.EndOffset;
 
-    /// <summary>Bytes that wait to be written.</summary>
+    /// <summary>The number of bytes that wait to be written to the append-only file.</summary>
     public long WaitingBytes => _queue.EndOffset - _writer.Written;
 
     /// <summary>The memory used by the unwritten part of the stream, in bytes.</summary>
@@ -74,7 +74,7 @@ internal sealed class AofStream
     /// <param name="isAfterWrite">Whether the reply belongs to a request that wrote, or follows one.</param>
     public bool HoldsReplies(bool isAfterWrite) => (isAfterWrite || (IsAlways && _writer.Error is null)) && EndOffset > AnswerableOffset;
 
-    /// <summary>Appends a piece of a command.</summary>
+    /// <summary>Appends a piece of a command to the append-only file's stream.</summary>
     public void Append(ReadOnlySpan<byte> bytes, long nowMs)
     {
         if (!_isInsideCommand)
@@ -89,7 +89,7 @@ internal sealed class AofStream
         _queue.Append(bytes);
     }
 
-    /// <summary>A command, or a transaction, has been appended whole.</summary>
+    /// <summary>Marks the end of a complete command or transaction in the append-only file's stream.</summary>
     public void EndOfCommand()
     {
         _isInsideCommand = false;
@@ -117,7 +117,7 @@ internal sealed class AofStream
         _writer.Release(_notedAt);
     }
 
-    /// <summary>At the end of a turn, wakes the writer if there are new bytes.</summary>
+    /// <summary>At the end of a turn, wakes the append-only file's writer if there are new bytes.</summary>
     public void EndTurn()
     {
         if (_wokenAt == _queue.EndOffset || _writer.Written == _queue.EndOffset)
@@ -133,8 +133,8 @@ internal sealed class AofStream
     /// Continues the stream in another file. If the old file ends with a replication position, the new one repeats and fsyncs it before <paramref name="done"/>
     /// is called. A base records no position, so the files that remain after a rewrite would otherwise have none.
     /// </summary>
-    /// <param name="open">Creates the new file. If it throws, the old one stays in use.</param>
-    /// <param name="done">Called on the writer's thread with what went wrong, or null.</param>
+    /// <param name="open">Creates the new append-only file. If this function throws, the old file stays in use.</param>
+    /// <param name="done">Called on the writer's thread after the switch of files, with an error text or null.</param>
     public void SwitchTo(Func<IAofFile> open, Action<string?> done)
     {
         var last = _notedAt == EndOffset ? _position : null;
@@ -151,10 +151,10 @@ internal sealed class AofStream
         _writer.Add(new AofWriterAction.Report(EndOffset, () => done(problem)));
     }
 
-    /// <summary>A new base has replaced the files before the last <see cref="SwitchTo"/>.</summary>
+    /// <summary>Called when a new base has replaced the files from before the last <see cref="SwitchTo"/>, which repairs their failed fsyncs.</summary>
     public void Rewritten() => _doubtsSettled = _doubtsAtSwitch;
 
-    /// <summary>Ends the stream. The writer closes the file once it is fsynced.</summary>
+    /// <summary>Ends the stream of commands. The writer closes the append-only file once it is fsynced.</summary>
     public void End() => _writer.Add(new AofWriterAction.End(EndOffset));
 
     private void Annotate(long second)

@@ -9,20 +9,16 @@ namespace AkkaKv.Node.Saving.Aof;
 /// Decides when, and on which thread, the stream of commands is written and fsynced. A failed operation is retried until it succeeds. Meanwhile
 /// <see cref="Error"/> has the reason, and the unwritten bytes wait in memory.
 /// </summary>
-/// <remarks>
-/// It has a worker of its own, so the keyspace never waits long for the disk. Each step of the worker is one write, one fsync or one order. Writing a few bytes
-/// takes no longer than waking the worker, so the keyspace's thread does that itself while the worker sleeps (<see cref="TryWriteHere"/>). The thread that uses
-/// <see cref="_output"/> holds <see cref="_work"/>.
-/// </remarks>
+/// <remarks>The append-only file's writer has a worker of its own, so the keyspace never waits long for the disk. Each step of the worker is one write, one fsync or one queued action. Writing a few bytes takes no longer than waking the worker, so the keyspace's thread does that itself while the worker sleeps (<see cref="TryWriteHere"/>). The thread that uses <see cref="_output"/> holds <see cref="_work"/>.</remarks>
 internal sealed class AofWriter
 {
-    /// <summary>More than this is not written on the keyspace's thread, for which every client waits.</summary>
+    /// <summary>The most bytes written to the append-only file on the keyspace's thread, for which every client waits.</summary>
     private const int HereBytesMax = 64 * 1024;
 
     /// <summary>After a write that took this long, the keyspace's thread leaves the disk to the worker for <see cref="SpareMs"/>.</summary>
     private const long SlowWriteMs = 10;
 
-    /// <summary>Like <see cref="SlowWriteMs"/>, for an fsync.</summary>
+    /// <summary>After an fsync that took this long, the keyspace's thread leaves the disk to the worker, as with <see cref="SlowWriteMs"/>.</summary>
     private const long SlowFsyncMs = 25;
 
     private const long SpareMs = 1000;
@@ -54,10 +50,10 @@ internal sealed class AofWriter
     /// <summary>The worker owns the file from one step to the next until it sleeps, and permanently after closing it. Guarded by <see cref="_work"/>.</summary>
     private bool _workerHasFile;
 
-    /// <param name="machine">Gives the clock and the workers.</param>
-    /// <param name="stream">The stream. The file gets what is appended from now on.</param>
+    /// <param name="machine">Provides the clock and the worker threads.</param>
+    /// <param name="stream">The stream of commands. The append-only file gets the bytes that are appended from now on.</param>
     /// <param name="file">The file to append to.</param>
-    /// <param name="policy"><c>appendfsync</c>.</param>
+    /// <param name="policy">The <c>appendfsync</c> setting.</param>
     /// <param name="changed">Called on the writing thread after progress that is awaited (<see cref="Await"/>), and when an error comes or goes.</param>
     public AofWriter(Machine machine, ReplicationBuffer stream, IAofFile file, FsyncPolicy policy, Action changed)
     {
@@ -76,7 +72,7 @@ internal sealed class AofWriter
     /// <inheritdoc cref="AofOutput.UnrepairedFsyncFailures"/>
     public int UnrepairedFsyncFailures => _output.UnrepairedFsyncFailures;
 
-    /// <summary>The length of the file.</summary>
+    /// <summary>The length of the append-only file in bytes.</summary>
     public long FileLength => _output.File.Length;
 
     /// <summary>The current disk error, or null.</summary>
@@ -88,7 +84,7 @@ internal sealed class AofWriter
     /// <summary>Whether a write or an fsync is under way.</summary>
     public bool IsAtDisk => BusySinceMs != 0 || _background.IsRunning;
 
-    /// <summary><c>appendfsync</c>.</summary>
+    /// <summary>The <c>appendfsync</c> setting.</summary>
     public FsyncPolicy Policy
     {
         get => (FsyncPolicy)Volatile.Read(ref _policy);
@@ -117,10 +113,10 @@ internal sealed class AofWriter
 
     private bool IsFileFree => !_workerHasFile && !_background.IsRunning && _orders.First is null;
 
-    /// <summary>The file may get the stream up to this offset, which is between two commands and outside a transaction.</summary>
+    /// <summary>Allows the stream to be written to the append-only file up to this offset, which is between two commands and outside a transaction.</summary>
     public void Release(long offset) => Volatile.Write(ref _released, offset);
 
-    /// <summary>Something was appended to the stream. Cheap while the worker is awake.</summary>
+    /// <summary>Wakes the writer's worker because bytes were appended to the stream. Cheap while the worker is awake.</summary>
     public void Wake()
     {
         Interlocked.MemoryBarrier();
@@ -177,7 +173,7 @@ internal sealed class AofWriter
     /// <summary>
     /// With <c>always</c> and a fast disk, writes and fsyncs the pending bytes on the appending thread. Returns false if that is left to the worker.
     /// </summary>
-    /// <remarks>No client is answered before the fsync, so none waits longer for this; and it saves two thread switches.</remarks>
+    /// <remarks>No client is answered before the fsync, so fsyncing on the appending thread makes no client wait longer, and it saves two thread switches.</remarks>
     public bool TryFsyncHere()
     {
         var now = _clock.MonotonicMs;
@@ -196,7 +192,7 @@ internal sealed class AofWriter
 
             (_pacing.Policy, _pacing.IsFsyncSuspended) = (FsyncPolicy.Always, false);
 
-            // The caller checks the progress itself. It needs notices again only if this fails.
+            // Suspend progress notices: the caller checks the progress itself, and needs notices again only if this fsync fails.
             var isAwaited = Interlocked.Exchange(ref _isAwaited, 0);
             if (waiting > 0)
             {
@@ -241,7 +237,7 @@ internal sealed class AofWriter
     /// <summary>Ends <see cref="Await"/>, because no reply or confirmation waits for the file any more.</summary>
     public void AwaitNothing() => Volatile.Write(ref _isAwaited, 0);
 
-    /// <summary>Performs an order when the disk has the stream up to the order's offset.</summary>
+    /// <summary>Queues an action that the writer performs when the disk has the stream up to the action's offset.</summary>
     public void Add(AofWriterAction order)
     {
         _orders.Add(order);
@@ -276,7 +272,7 @@ internal sealed class AofWriter
             EndBackgroundFsync();
             var now = _clock.MonotonicMs;
 
-            // Count before reading the orders: bytes released after an order belong in the next file.
+            // Count the released bytes before reading the queued actions: bytes released after a switch of files belong in the next file.
             var released = CountReleased();
             var order = _orders.First;
             (_pacing.Policy, _pacing.IsFsyncSuspended) = (Policy, IsFsyncSuspended);

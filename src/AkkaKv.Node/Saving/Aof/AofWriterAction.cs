@@ -3,16 +3,16 @@ using AkkaKv.Persistence.Aof;
 namespace AkkaKv.Node.Saving.Aof;
 
 /// <summary>An action that the AOF writer performs once the stream is fsynced up to an offset.</summary>
-/// <param name="Offset">The offset.</param>
+/// <param name="Offset">The stream offset that must be fsynced before the action is performed.</param>
 internal abstract record AofWriterAction(long Offset)
 {
     /// <summary>Performs the action on the writer's thread. Returns the file in which the stream continues, or null if the stream ends.</summary>
     public abstract IAofFile? Perform(IAofFile file);
 
-    /// <summary>Continues the stream in another file.</summary>
+    /// <summary>Continues the stream of commands in another append-only file.</summary>
     /// <param name="Offset">The stream offset at which the new file begins.</param>
-    /// <param name="Open">Creates the new file. If it throws an I/O error, the old file stays in use.</param>
-    /// <param name="Done">Called on the writer's thread with what went wrong, or null.</param>
+    /// <param name="Open">Creates the new append-only file. If this function throws an I/O error, the old file stays in use.</param>
+    /// <param name="Done">Called on the writer's thread after the switch of files, with an error text or null.</param>
     internal sealed record Switch(long Offset, Func<IAofFile> Open, Action<string?> Done) : AofWriterAction(Offset)
     {
         public override IAofFile Perform(IAofFile file)
@@ -32,8 +32,8 @@ internal abstract record AofWriterAction(long Offset)
     }
 
     /// <summary>Calls back once the stream is fsynced up to an offset.</summary>
-    /// <param name="Offset">The offset.</param>
-    /// <param name="Done">Called on the writer's thread.</param>
+    /// <param name="Offset">The stream offset that must be fsynced before the callback runs.</param>
+    /// <param name="Done">Called on the writer's thread once the offset is fsynced.</param>
     internal sealed record Report(long Offset, Action Done) : AofWriterAction(Offset)
     {
         public override IAofFile Perform(IAofFile file)
@@ -43,7 +43,7 @@ internal abstract record AofWriterAction(long Offset)
         }
     }
 
-    /// <summary>The stream ends.</summary>
+    /// <summary>Ends the stream of commands and closes the append-only file.</summary>
     /// <param name="Offset">The offset at which the stream ends.</param>
     internal sealed record End(long Offset) : AofWriterAction(Offset)
     {

@@ -1,12 +1,12 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>The orders that the writer has yet to perform, oldest first. Safe from any thread.</summary>
+/// <summary>The actions that the append-only file's writer has yet to perform, oldest first. Safe from any thread.</summary>
 internal sealed class AofWriterActionQueue
 {
     private readonly Lock _gate = new();
     private readonly Queue<AofWriterAction> _orders = [];
 
-    /// <summary>The oldest order, or null.</summary>
+    /// <summary>The oldest pending action of the append-only file's writer, or null.</summary>
     public AofWriterAction? First
     {
         get
@@ -18,7 +18,7 @@ internal sealed class AofWriterActionQueue
         }
     }
 
-    /// <summary>Adds an order at the end of the queue.</summary>
+    /// <summary>Queues an action for the append-only file's writer.</summary>
     public void Add(AofWriterAction order)
     {
         lock (_gate)
@@ -27,7 +27,7 @@ internal sealed class AofWriterActionQueue
         }
     }
 
-    /// <summary>Removes <see cref="First"/>.</summary>
+    /// <summary>Removes the oldest pending action, <see cref="First"/>.</summary>
     public void RemoveFirst()
     {
         lock (_gate)

@@ -7,8 +7,8 @@ namespace AkkaKv.Node.Saving.Aof;
 /// Runs one fsync at a time on a worker of its own, so that the writer can go on meanwhile: replies wait for writes, and an fsync may take long.
 /// Everything but <see cref="IsRunning"/> belongs to the writer.
 /// </summary>
-/// <param name="workers">Starts the worker.</param>
-/// <param name="ended">Called on the worker when the disk has answered.</param>
+/// <param name="workers">Starts the worker thread that runs the fsyncs.</param>
+/// <param name="ended">Called on the worker thread when an fsync has returned.</param>
 internal sealed class BackgroundFsync(IWorkers workers, Action ended)
 {
     private const int Idle = 0;
@@ -25,9 +25,9 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
     public bool IsRunning => Volatile.Read(ref _state) is Running or Answered;
 
     /// <summary>Begins an fsync; none may be running.</summary>
-    /// <param name="file">The file. It must stay open.</param>
+    /// <param name="file">The append-only file to fsync, which must stay open until the fsync has ended.</param>
     /// <param name="offset">The stream offset written to the file so far.</param>
-    /// <param name="nowNanoseconds">The time.</param>
+    /// <param name="nowNanoseconds">The current monotonic time in nanoseconds.</param>
     public void Begin(IAofFile file, long offset, long nowNanoseconds)
     {
         (_file, _result) = (file, new Result(offset, file.Length, nowNanoseconds, null));
@@ -35,7 +35,7 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
         (_worker ??= workers.StartWorker("aof-fsync", Step)).Wake();
     }
 
-    /// <summary>Takes the result, once. False while the disk has not answered, or if nothing was begun.</summary>
+    /// <summary>Takes the result of the background fsync, once. Returns false while the fsync is running, or if none was begun.</summary>
     public bool TryTake(out Result result)
     {
         if (Volatile.Read(ref _state) != Answered)
@@ -49,7 +49,7 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
         return true;
     }
 
-    /// <summary>Ends the worker; no fsync may be running.</summary>
+    /// <summary>Ends the fsync worker thread; no fsync may be running.</summary>
     public void End()
     {
         Volatile.Write(ref _state, Stopped);

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// nothing, and with <c>always</c> also fsynced. With a quorum, a majority of the data nodes must have them. Replies that wait at the same time share one
 /// write, one fsync and one confirmation, while the keyspace executes other requests. Used on the keyspace's turn.
 /// </summary>
-/// <param name="clock">Times the wait for a majority.</param>
+/// <param name="clock">The clock that times a reply's wait for a majority.</param>
 /// <param name="quorum">The quorum of the shard; null if the engine has no replication.</param>
 internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 {
@@ -44,7 +44,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 
     private long Now => clock.MonotonicMs;
 
-    /// <summary>Replies wait for this stream from now on. Those that waited for the previous one stop waiting for it.</summary>
+    /// <summary>Makes replies wait for the given append-only file stream from now on. Replies that waited for the previous stream stop waiting for it.</summary>
     public void Use(AofStream? stream)
     {
         StopWaitingForFile(_held);
@@ -56,8 +56,8 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>Whether a client has written since the stream ended at this offset.</summary>
     public bool HasWrittenSince(long position) => Stream is { } stream && stream.EndOffset > position;
 
-    /// <summary>Whether a connection's output must wait; it is then released by this gate.</summary>
-    /// <param name="connection">The connection, which is not held already.</param>
+    /// <summary>Whether a connection's output must wait until its writes are durable. If so, the commit gate releases the output later.</summary>
+    /// <param name="connection">The client's connection, whose output must not be held already.</param>
     /// <param name="isAfterWrite">Whether the output belongs to a request that wrote.</param>
     /// <param name="isAboutData">Whether the output may expose data.</param>
     public bool Holds(IHeldConnection connection, bool isAfterWrite, bool isAboutData)
@@ -130,7 +130,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         // First release the replies whose writes a majority already has.
         ReleaseReady();
 
-        // A connection that is released may hold its later replies at once. Those must fail too: a replica would send them as they are.
+        // A connection that is released may hold its later replies at once. Those replies must fail too: a replica would send them unchanged.
         while (_held.TryDequeue(out var held))
         {
             held.Connection.FailHeldUnknown(endsAnyway: true);
@@ -204,12 +204,12 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         return stream.HoldsReplies(isAfterWrite);
     }
 
-    /// <summary>A reply that waits.</summary>
+    /// <summary>A client's reply that waits until its writes are durable.</summary>
     /// <param name="Connection">The client's connection.</param>
     /// <param name="InFile">The stream offset that the append-only file must reach; 0: none.</param>
     /// <param name="Elsewhere">The replication offset that a majority must reach; 0: none.</param>
     /// <param name="Until">The deadline after which the reply fails with an unknown outcome.</param>
-    /// <param name="Checkpoint">The newest hold that must have ended; 0: none.</param>
-    /// <param name="IsInDoubt">See <see cref="HoldInDoubt"/>.</param>
+    /// <param name="Checkpoint">The newest checkpoint hold that must end before the reply is sent; 0 for none.</param>
+    /// <param name="IsInDoubt">Whether the reply must fail because its master was replaced; see <see cref="HoldInDoubt"/>.</param>
     private readonly record struct HeldReply(IHeldConnection Connection, long InFile, long Elsewhere, long Until, long Checkpoint = 0, bool IsInDoubt = false);
 }

@@ -9,14 +9,14 @@ namespace AkkaKv.Node.Saving.Aof;
 /// </summary>
 /// <param name="network">Runs a callback at the end of the socket thread's round.</param>
 /// <param name="keyspace">The keyspace's mailbox.</param>
-/// <param name="fsync">Writes and fsyncs.</param>
+/// <param name="fsync">Writes and fsyncs the pending bytes of the append-only file.</param>
 internal sealed class FsyncAtRoundEnd(INetwork network, IMailbox keyspace, Action fsync) : IKeyspaceWork
 {
     private Action? _post;
     private long _leftAt = -1;
     private bool _isComing;
 
-    /// <summary>Whether what was appended will be fsynced at the end of this round; false: the writer must be woken.</summary>
+    /// <summary>Whether the appended bytes will be fsynced at the end of the socket thread's round. If false, the append-only file's writer must be woken.</summary>
     public bool Takes(AofStream stream)
     {
         if (_isComing || stream is not { IsAlways: true, WaitingBytes: > 0 } || stream.EndOffset == _leftAt)
@@ -28,7 +28,7 @@ internal sealed class FsyncAtRoundEnd(INetwork network, IMailbox keyspace, Actio
         return _isComing;
     }
 
-    /// <summary>Another stream begins.</summary>
+    /// <summary>Resets the state when a new stream to the append-only file begins.</summary>
     public void Reset() => _leftAt = -1;
 
     /// <summary>Leaves the bytes appended so far to the writer's worker.</summary>

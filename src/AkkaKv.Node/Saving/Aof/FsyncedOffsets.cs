@@ -14,9 +14,9 @@ internal sealed class FsyncedOffsets
     /// <summary>The replication offset up to which all writes are persisted.</summary>
     public long Reached { get; private set; }
 
-    /// <summary>Records the offsets at the end of a turn.</summary>
-    /// <param name="file">The end of the file's stream.</param>
-    /// <param name="replication">The replication offset.</param>
+    /// <summary>Records the append-only file's offset and the replication offset at the end of a turn.</summary>
+    /// <param name="file">The end offset of the append-only file's stream.</param>
+    /// <param name="replication">The replication offset at the end of the turn.</param>
     /// <param name="fsynced">The offset up to which the file's stream is persisted.</param>
     public void Note(long file, long replication, long fsynced)
     {
@@ -42,7 +42,7 @@ internal sealed class FsyncedOffsets
         }
     }
 
-    /// <summary>Another file begins.</summary>
+    /// <summary>Forgets the recorded offsets when a new append-only file begins.</summary>
     public void Reset()
     {
         _pairs.Clear();

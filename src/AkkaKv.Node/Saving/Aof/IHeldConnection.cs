@@ -7,9 +7,9 @@ internal interface IHeldConnection
     void FailHeld(string error);
 
     /// <summary>Fails the waiting replies, because it is unknown whether a majority has their writes. <see cref="ReleaseHeld"/> follows.</summary>
-    /// <param name="endsAnyway">Whether the connection is about to end.</param>
+    /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
     void FailHeldUnknown(bool endsAnyway);
 
-    /// <summary>Sends the waiting replies.</summary>
+    /// <summary>Sends the replies that were held until their writes were durable.</summary>
     void ReleaseHeld();
 }

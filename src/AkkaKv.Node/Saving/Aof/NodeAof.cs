@@ -36,7 +36,7 @@ internal sealed class NodeAof
     /// <summary>Holds replies until their writes are in the append-only file.</summary>
     public CommitGate Commits { get; }
 
-    /// <summary>The files.</summary>
+    /// <summary>The directory with the append-only file's manifest, base and increments.</summary>
     public AofDirectory Directory => _directory;
 
     /// <summary>Whether <c>appendonly</c> is on, even if the base is not complete yet.</summary>
@@ -48,10 +48,10 @@ internal sealed class NodeAof
     /// <summary>The error for writing clients while the file cannot be written; otherwise null.</summary>
     public string? WriteError => Commits.AreWritesRefused ? $"MISCONF Errors writing to the AOF file: {_errorOfTurn}" : null;
 
-    /// <summary>The open stream to the file, or null.</summary>
+    /// <summary>The open stream to the append-only file, or null.</summary>
     public AofStream? Stream => _feed.Stream;
 
-    /// <summary>Whether the stream may be relied on: the files have all data.</summary>
+    /// <summary>Whether the append-only files have all data, so that their stream may be relied on.</summary>
     public bool IsComplete => _state == AofState.On;
 
     /// <summary>Whether the files can be loaded: they are complete and in use, or BGREWRITEAOF wrote them while <c>appendonly</c> is off.</summary>
@@ -75,7 +75,7 @@ internal sealed class NodeAof
         Open(increment);
     }
 
-    /// <summary>BGREWRITEAOF.</summary>
+    /// <summary>Implements BGREWRITEAOF.</summary>
     public SaveResult Rewrite()
     {
         if (_rewrite.IsRunning)
@@ -126,7 +126,7 @@ internal sealed class NodeAof
         }
     }
 
-    /// <summary>To be called several times a second: rewrites when it is time to, and looks after the writer.</summary>
+    /// <summary>Starts an AOF rewrite when one is due, and checks the file's writer; call several times a second.</summary>
     public void Cron(long nowMs)
     {
         _feed.Cron(nowMs, isFsyncSuspended: _suspendsFsync && (_rewrite.IsRunning || IsSaving));
@@ -163,7 +163,7 @@ internal sealed class NodeAof
     /// <summary>Flushes the file at shutdown. Returns why stopping now would lose data, or null.</summary>
     public string? FlushAtEnd()
     {
-        // This error may abort the shutdown, so the rewrite of the base must not be cancelled.
+        // A missing AOF base is an error that may abort the shutdown, so the rewrite of the base must not be cancelled.
         if (_state == AofState.AwaitsBase)
         {
             return "the append-only file is not written yet";
@@ -183,14 +183,14 @@ internal sealed class NodeAof
         return Flush();
     }
 
-    /// <summary>Closes the file without waiting for unflushed bytes.</summary>
+    /// <summary>Closes the append-only file without waiting for unflushed bytes.</summary>
     public void Dispose()
     {
         _rewrite.Cancel();
         _feed.Abandon();
     }
 
-    /// <summary>The state for INFO.</summary>
+    /// <summary>The state of the append-only file, for INFO.</summary>
     public AofFacts Facts => new()
     {
         IsEnabled = _state != AofState.Off,
@@ -340,7 +340,7 @@ internal sealed class NodeAof
 
         if (!succeeded && kind == RewriteKind.Fresh)
         {
-            // An increment without its base is useless. The next attempt begins a new one.
+            // An AOF increment without its base is useless. The next attempt begins a new increment.
             _feed.Close();
             _directory.DropFresh();
             _schedule.IsScheduled = _state == AofState.AwaitsBase;

@@ -73,11 +73,11 @@ internal sealed class ReplayHost(IClock clock, ILog? log = null) : IServerContro
     public string? Shutdown(ShutdownOptions options) => Unsupported;
 
     /// <inheritdoc/>
-    /// <remarks>Replies are discarded, so no password leaves this host.</remarks>
+    /// <remarks>Zeros are safe instead of random bytes: a replay discards its replies, so no generated password is ever used.</remarks>
     public void FillRandom(Span<byte> bytes) => bytes.Clear();
 
     /// <inheritdoc/>
-    /// <remarks>Notices, such as that of a flush, were logged when the command was executed first.</remarks>
+    /// <remarks>A replay does not repeat notices, such as that of a flush, which were logged when the command was first executed.</remarks>
     public void Log(int level, string message)
     {
         if (level >= WarningLevel)
