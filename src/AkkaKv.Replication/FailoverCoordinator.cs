@@ -23,7 +23,7 @@ public sealed class FailoverCoordinator
     /// <summary>Whether a planned failover is under way. Meanwhile the offset must not move, and REPLICAOF from clients is refused.</summary>
     public bool IsUnderWay => State != PlannedFailoverState.None;
 
-    /// <summary>FAILOVER. Returns the error, or null if the failover has begun.</summary>
+    /// <summary>Starts a planned failover for the FAILOVER command. Returns the error text, or null if the failover has begun.</summary>
     public string? Request(long now, FailoverRequest request, bool isReplica, ReplicaRoster roster, List<FailoverEffect> outbox)
     {
         if (Refusal(request, isReplica, roster) is { } error)
@@ -39,7 +39,7 @@ public sealed class FailoverCoordinator
         return null;
     }
 
-    /// <summary>FAILOVER ABORT. Returns the error, or null.</summary>
+    /// <summary>Aborts the planned failover for FAILOVER ABORT. Returns the error text, or null on success.</summary>
     public string? Abort(List<FailoverEffect> outbox)
     {
         if (!IsUnderWay)
@@ -54,11 +54,11 @@ public sealed class FailoverCoordinator
     /// <summary>
     /// Checks whether a replica has caught up, or the timeout has passed. Call it after replicas have confirmed an offset, and several times a second.
     /// </summary>
-    /// <param name="now">The current time.</param>
-    /// <param name="offset">The offset of the last byte of the stream.</param>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
+    /// <param name="offset">The offset of the last byte of the replication stream.</param>
     /// <param name="roster">The attached replicas.</param>
     /// <param name="owesAnswers">Whether replies to writes are still held. This node could not send them once it is a replica.</param>
-    /// <param name="outbox">Where the effects go.</param>
+    /// <param name="outbox">Receives the actions that the caller must perform for the failover.</param>
     public void Watch(long now, long offset, ReplicaRoster roster, bool owesAnswers, List<FailoverEffect> outbox)
     {
         if (State != PlannedFailoverState.WaitsForSync)
@@ -90,7 +90,7 @@ public sealed class FailoverCoordinator
         Begin($"Failover target {Target} is synced, failing over.", TakeoverRequest.Lossless, outbox);
     }
 
-    /// <summary>The target has answered the request to take over.</summary>
+    /// <summary>Handles the target replica's answer to the request to take over as master.</summary>
     public void Answered(bool accepted, List<FailoverEffect> outbox)
     {
         if (State != PlannedFailoverState.InProgress)

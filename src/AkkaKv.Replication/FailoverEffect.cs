@@ -7,13 +7,13 @@ public abstract record FailoverEffect
     {
     }
 
-    /// <summary>Pause all writes. The offset must not move any more, except for one request for confirmations.</summary>
+    /// <summary>Pause all writes for a planned failover. The replication offset must not move any more, except for one request for acknowledgements.</summary>
     public sealed record PauseWrites : FailoverEffect
     {
         public static readonly PauseWrites Instance = new();
     }
 
-    /// <summary>Resume writes, under the role that this node has now.</summary>
+    /// <summary>Resume the writes that a planned failover paused, in the node's current role.</summary>
     public sealed record ResumeWrites : FailoverEffect
     {
         public static readonly ResumeWrites Instance = new();
@@ -28,6 +28,6 @@ public abstract record FailoverEffect
         public static readonly TakeRoleBack Instance = new();
     }
 
-    /// <summary>Log this message.</summary>
+    /// <summary>Write a message about the planned failover to the log.</summary>
     public sealed record Announce(string Text) : FailoverEffect;
 }

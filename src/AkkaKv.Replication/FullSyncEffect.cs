@@ -10,7 +10,7 @@ public abstract record FullSyncEffect
     /// <summary>Begin a snapshot for these replicas. If none can be taken now, call <see cref="FullSyncQueue.BeginFailed"/>.</summary>
     public sealed record Begin(IReadOnlyList<long> Replicas) : FullSyncEffect;
 
-    /// <summary>Write the next piece, give it to these replicas, and call <see cref="FullSyncQueue.Written"/>.</summary>
+    /// <summary>Write the snapshot's next piece, send it to the listed replicas, and call <see cref="FullSyncQueue.Written"/>.</summary>
     public sealed record WritePiece(IReadOnlyList<long> Replicas) : FullSyncEffect;
 
     /// <summary>Close the link of a replica; <see cref="FullSyncQueue.Leave"/> was done already.</summary>

@@ -21,7 +21,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     private bool _isRunning;
     private long _notBefore;
 
-    /// <summary>The settings, which may change at any time.</summary>
+    /// <summary>The settings for full resynchronisations, which may change at any time.</summary>
     public FullSyncSettings Settings { get; set; } = settings;
 
     /// <summary>How many replicas wait for a snapshot to begin.</summary>
@@ -31,18 +31,18 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     public int TakingCount => _taking.Count;
 
     /// <summary>Queues a replica for a full resynchronisation.</summary>
-    /// <param name="now">The current time.</param>
-    /// <param name="replica">The replica's number.</param>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
+    /// <param name="replica">The number that identifies the replica in the queue.</param>
     /// <param name="isAlone">Whether the replica needs a snapshot of its own, for example because it needs the length in advance.</param>
-    /// <param name="outbox">Where the effects go.</param>
-    /// <param name="format">Only replicas with the same number share a snapshot.</param>
+    /// <param name="outbox">Receives the snapshot actions that the caller must perform.</param>
+    /// <param name="format">Identifies the snapshot format that the replica needs; only replicas with the same format share a snapshot.</param>
     public void Ask(long now, long replica, bool isAlone, List<FullSyncEffect> outbox, int format = 0)
     {
         _waiting.Add(new Waiting(replica, isAlone, format, now));
         BeginIfDue(now, outbox);
     }
 
-    /// <summary>Removes a replica. Does nothing if it is not in the queue.</summary>
+    /// <summary>Removes a replica from the full resynchronisation queue, if it is there.</summary>
     public void Leave(long now, long replica, List<FullSyncEffect> outbox)
     {
         _waiting.RemoveAll(waiting => waiting.Replica == replica);
@@ -52,7 +52,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         }
     }
 
-    /// <summary>A replica can take the next piece.</summary>
+    /// <summary>Records that a replica is ready for the next piece of the snapshot.</summary>
     public void Ready(long now, long replica, List<FullSyncEffect> outbox)
     {
         if (_taking.Find(taking => taking.Replica == replica) is not { } ready)
@@ -64,7 +64,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         Advance(now, outbox);
     }
 
-    /// <summary>The piece was written and given to the replicas.</summary>
+    /// <summary>Records that a piece of the snapshot was written and handed to the replicas.</summary>
     public void Written(long now, bool isLast, List<FullSyncEffect> outbox)
     {
         if (!isLast)
@@ -77,7 +77,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         BeginIfDue(now, outbox);
     }
 
-    /// <summary>No snapshot can be taken now, so its replicas return to the front of the queue.</summary>
+    /// <summary>Records that the snapshot could not be started, and returns its replicas to the front of the queue.</summary>
     public void BeginFailed(long now)
     {
         _waiting.InsertRange(0, _taking.Select(taking => new Waiting(taking.Replica, taking.IsAlone, taking.Format, taking.AskedAt)));
@@ -86,10 +86,10 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         _notBefore = now + RetryMs;
     }
 
-    /// <summary>Time has passed. To be called several times a second.</summary>
-    /// <param name="now">The current time.</param>
+    /// <summary>Starts snapshots that are due and drops stalled replicas. Call it several times a second.</summary>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
     /// <param name="keptBytes">The memory retained for old values that the snapshot has not written yet.</param>
-    /// <param name="outbox">Where the effects go.</param>
+    /// <param name="outbox">Receives the snapshot actions that the caller must perform.</param>
     public void Tick(long now, long keptBytes, List<FullSyncEffect> outbox)
     {
         var isTooMuch = Settings.KeptMax > 0 && keptBytes > Settings.KeptMax;
@@ -115,7 +115,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         outbox.Add(new FullSyncEffect.Drop(slow.Replica, reason));
     }
 
-    /// <summary>Writes the next piece if all replicas are ready for it. If none is left, abandons the snapshot and begins the next.</summary>
+    /// <summary>Writes the snapshot's next piece if all replicas are ready for it. If no replica is left, abandons the snapshot and begins the next.</summary>
     private void Advance(long now, List<FullSyncEffect> outbox)
     {
         if (_isRunning && _taking.Count == 0)
@@ -177,7 +177,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
 
         public bool IsReady { get; set; }
 
-        /// <summary>When the replica got its last piece, or when its snapshot began.</summary>
+        /// <summary>When the replica got its latest snapshot piece, or when its snapshot began.</summary>
         public long BusySince { get; set; } = now;
     }
 }

@@ -9,14 +9,14 @@ public enum PlannedFailoverState
     /// <summary>Writes are paused until a replica has caught up.</summary>
     WaitsForSync,
 
-    /// <summary>The target was chosen; this node follows it and asks it to take over.</summary>
+    /// <summary>The failover target was chosen; this node replicates from the target and asks it to take over.</summary>
     InProgress,
 }
 
-/// <summary>The names that INFO shows.</summary>
+/// <summary>The names of the planned failover states in INFO.</summary>
 public static class PlannedFailoverStates
 {
-    /// <summary>master_failover_state.</summary>
+    /// <summary>The state's name in INFO's master_failover_state field.</summary>
     public static string InfoName(this PlannedFailoverState state) => state switch
     {
         PlannedFailoverState.WaitsForSync => "waiting-for-sync",

@@ -21,24 +21,24 @@ internal sealed class ReconnectBackoff(long firstMs)
     private bool _isFull;
     private int _early;
 
-    /// <summary>A full resynchronisation begins.</summary>
+    /// <summary>Records that a full resynchronisation has begun.</summary>
     public void BeginFullSync()
     {
         _isFull = true;
         _fullSyncsInVain++;
     }
 
-    /// <summary>The master has accepted a partial resynchronisation.</summary>
+    /// <summary>Records that the master has accepted a partial resynchronisation.</summary>
     public void Continue()
     {
         _isFull = false;
         _fullSyncsInVain = 0;
     }
 
-    /// <summary>The stream has begun, which resets the backoff.</summary>
+    /// <summary>Resets the reconnect backoff, because the replication stream has begun.</summary>
     public void BeginStream(UpstreamSettings settings) => (_nextMs, _early) = (settings.RetryMinMs, 0);
 
-    /// <summary>The stream has ended.</summary>
+    /// <summary>Records that the replication stream has ended, and for how long it ran.</summary>
     public void EndStream(long flowedMs)
     {
         if (!_isFull || flowedMs >= SteadyMs)
@@ -47,14 +47,14 @@ internal sealed class ReconnectBackoff(long firstMs)
         }
     }
 
-    /// <summary>The short pause after an attempt that came before a new master had proved that it has every acknowledged write.</summary>
+    /// <summary>The short reconnect delay after a new master refused the replica because it had not yet proved that it has every acknowledged write.</summary>
     public long NextSoon(UpstreamSettings settings) =>
         _early < EarlyMax ? EarlyFirstMs << _early++ : Next(settings);
 
-    /// <summary>The pause after a snapshot with a type that does not exist here. Only an operator can change that.</summary>
+    /// <summary>The long reconnect delay after a snapshot contained a data type that this server does not support, which only an operator can fix.</summary>
     public static long AfterUnsupported(UpstreamSettings settings) => UnsupportedMs + (long)(UnsupportedMs * settings.RetrySpread);
 
-    /// <summary>The pause after a failure.</summary>
+    /// <summary>The delay before the replica reconnects after a failure.</summary>
     public long Next(UpstreamSettings settings)
     {
         var pauseMs = _nextMs;

@@ -7,7 +7,7 @@ public abstract record ReplicaEffect
     {
     }
 
-    /// <summary>Send these bytes on the link.</summary>
+    /// <summary>Send these bytes to the replica.</summary>
     public sealed record Send(ReadOnlyMemory<byte> Bytes) : ReplicaEffect;
 
     /// <summary>Send the snapshot, and report <see cref="ReplicaInput.SnapshotSent"/> after its last byte.</summary>
@@ -16,20 +16,20 @@ public abstract record ReplicaEffect
         public static readonly SendSnapshot Instance = new();
     }
 
-    /// <summary>From now on send everything that the cursor has.</summary>
+    /// <summary>Start sending the replication stream from the replica's cursor.</summary>
     public sealed record StartStream : ReplicaEffect
     {
         public static readonly StartStream Instance = new();
     }
 
-    /// <summary>The state that INFO and ROLE show has changed.</summary>
+    /// <summary>The replica's state, as INFO and ROLE show it, has changed.</summary>
     public sealed record StateChanged(ReplicaState State) : ReplicaEffect;
 
     /// <summary>The replica has confirmed the stream up to this offset (again).</summary>
     public sealed record Acknowledged(long Offset) : ReplicaEffect;
 
-    /// <summary>Close the link.</summary>
-    /// <param name="Reason">For the log.</param>
+    /// <summary>Close the connection to the replica.</summary>
+    /// <param name="Reason">Why the replica's connection is closed, for the log.</param>
     /// <param name="AfterSending">Whether the queued bytes must be sent before closing.</param>
     public sealed record Close(string Reason, bool AfterSending) : ReplicaEffect;
 }

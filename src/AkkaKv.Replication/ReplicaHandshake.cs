@@ -87,16 +87,16 @@ public sealed class ReplicaHandshake
     /// <summary>Whether the client wants only the RDB, without the stream ("rdb-only 1", redis-cli --rdb).</summary>
     public bool WantsRdbOnly { get; private set; }
 
-    /// <summary>Whether its RDB has no keys ("rdb-filter-only functions").</summary>
+    /// <summary>Whether the RDB that the client requested must omit the keys ("rdb-filter-only functions").</summary>
     public bool ExcludesData { get; private set; }
 
-    /// <summary>Whether its RDB has no functions ("rdb-filter-only" without them).</summary>
+    /// <summary>Whether the RDB that the client requested must omit the functions ("rdb-filter-only" without "functions").</summary>
     public bool ExcludesFunctions { get; private set; }
 
     /// <summary>The reply to REPLCONF: "OK", followed by the lease's epoch if the replica is a quorum member and this master has a lease.</summary>
     public string Answer => Member is not null && HeardInEpoch > 0 ? string.Create(CultureInfo.InvariantCulture, $"{EpochAnswer}{HeardInEpoch}") : "OK";
 
-    /// <summary>The epoch in a line that a master has answered; 0: there is none.</summary>
+    /// <summary>Reads the lease epoch from a master's reply to REPLCONF; 0 if the reply has no epoch.</summary>
     internal static long ReadEpoch(string line) =>
         line.StartsWith('+') && line.AsSpan(1).StartsWith(EpochAnswer)
             && long.TryParse(line.AsSpan(1 + EpochAnswer.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var epoch)
@@ -104,7 +104,7 @@ public sealed class ReplicaHandshake
             : 0;
 
     /// <summary>The error for a replica of another shard than the master's, which would lose its data; null if it may follow.</summary>
-    /// <param name="masterShard">The master's shard. Empty: it waits for one, as after the loss of its disk. Null: its cluster has no shards.</param>
+    /// <param name="masterShard">The master's shard name; empty if the master waits for a shard, as after the loss of its disk; null if its cluster has no shards.</param>
     public string? ShardRefusal(string? masterShard) => masterShard is null || ShardName.Length == 0 || ShardName == masterShard
         ? null
         : $"ERR This node belongs to {(masterShard.Length > 0 ? masterShard : "no shard")}, and the replica to {ShardName}";
@@ -113,10 +113,7 @@ public sealed class ReplicaHandshake
     public SyncDecision Decide(SyncDecision byHistory, string ownHashSeedMark) =>
         byHistory.IsContinue && HashSeedMark.Length > 0 && HashSeedMark != ownHashSeedMark ? SyncDecision.Full(FullSyncReason.OtherHashSeed) : byHistory;
 
-    /// <summary>
-    /// Takes one option and its value (ack and getack are not options of the handshake). Returns the error to answer in Redis's words, or
-    /// null for OK.
-    /// </summary>
+    /// <summary>Applies one REPLCONF option and its value (ack and getack are not handshake options). Returns Redis's error text, or null for OK.</summary>
     public string? Apply(ReadOnlySpan<byte> option, ReadOnlySpan<byte> value)
     {
         if (Ascii.EqualsIgnoreCase(option, "listening-port"u8))

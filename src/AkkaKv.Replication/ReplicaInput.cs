@@ -13,7 +13,7 @@ public abstract record ReplicaInput
         public static readonly WaitingForSnapshot Instance = new();
     }
 
-    /// <summary>The decision on its PSYNC, with the id and offset of the master's history at that moment (for a full one: those of the snapshot).</summary>
+    /// <summary>The decision on the replica's PSYNC, with the master's replication id and offset at that moment (for a full resynchronisation, those of the snapshot).</summary>
     public sealed record Decided(SyncDecision Decision, ReplicationId Id, long Offset) : ReplicaInput;
 
     /// <summary>The replica's PSYNC is refused with this error.</summary>
@@ -26,7 +26,7 @@ public abstract record ReplicaInput
     }
 
     /// <summary>The snapshot can be sent.</summary>
-    /// <param name="Length">Its length in bytes, if known.</param>
+    /// <param name="Length">The snapshot's length in bytes, if known.</param>
     /// <param name="EndMark">Forty characters that the snapshot surely does not contain, sent after it when the length is not known.</param>
     public sealed record SnapshotReady(long? Length, string EndMark) : ReplicaInput;
 
@@ -51,7 +51,7 @@ public abstract record ReplicaInput
     /// <summary>REPLCONF ACK: the replica has applied the stream up to this offset.</summary>
     public sealed record Acked(long Offset) : ReplicaInput;
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>A timer tick for the replica's session, with the replica's current lag.</summary>
     /// <param name="LagBytes">Bytes that are in the history but not yet taken by the network for this replica.</param>
     /// <param name="IsOverrun">Whether the next bytes that the replica needs have been dropped (<see cref="ReplicationCursor.IsOverrun"/>).</param>
     public sealed record Tick(long LagBytes, bool IsOverrun) : ReplicaInput;

@@ -18,11 +18,11 @@ public sealed class ReplicaRoster
 
     public int Count => _members.Count;
 
-    /// <summary>A replica has sent PSYNC or SYNC.</summary>
-    /// <param name="number">A number of the host's choosing by which it is known here.</param>
-    /// <param name="address">Its address: the one it announced, or the one it connects from.</param>
-    /// <param name="port">The port on which it serves its own clients.</param>
-    /// <param name="now">The current time.</param>
+    /// <summary>Adds a replica that has sent PSYNC or SYNC.</summary>
+    /// <param name="number">A number, chosen by the caller, that identifies the replica in the roster.</param>
+    /// <param name="address">The address that the replica announced, or else the address it connects from.</param>
+    /// <param name="port">The port on which the replica serves its own clients.</param>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
     public void Add(long number, string address, int port, long now)
     {
         foreach (var member in _members)
@@ -135,7 +135,7 @@ public sealed class ReplicaRoster
     public ReplicaView? FindSynced(long offset) =>
         _members.Find(member => member.Counts && member.Offset >= offset)?.View(0);
 
-    /// <summary>Called for each acknowledgement, so it allocates no closure.</summary>
+    /// <summary>Finds a replica by its number. Called for each acknowledgement, so it allocates no closure.</summary>
     private Member? Find(long number)
     {
         foreach (var member in _members)
@@ -170,7 +170,7 @@ public sealed class ReplicaRoster
 
         public long AckedAt { get; set; } = now;
 
-        /// <summary>When a newer connection came from the same address; null if none did, or if both are alive.</summary>
+        /// <summary>When a newer connection came from the same replica address; null if none did, or if both connections are alive.</summary>
         public long? SupersededAt { get; set; }
 
         /// <summary>Whether the replica's confirmations can be relied on.</summary>
@@ -186,10 +186,10 @@ public sealed class ReplicaRoster
 }
 
 /// <summary>A replica as INFO's slave lines and ROLE show it.</summary>
-/// <param name="Number">The host's number for it.</param>
-/// <param name="Address">Its address.</param>
-/// <param name="Port">The port on which it serves its own clients.</param>
-/// <param name="State">The state of its link.</param>
-/// <param name="Offset">The highest offset that it confirmed.</param>
-/// <param name="LagSeconds">Seconds since it last confirmed one.</param>
+/// <param name="Number">The number that identifies the replica in the roster.</param>
+/// <param name="Address">The replica's address.</param>
+/// <param name="Port">The port on which the replica serves its own clients.</param>
+/// <param name="State">The state of the replica's link.</param>
+/// <param name="Offset">The highest replication offset that the replica has acknowledged.</param>
+/// <param name="LagSeconds">Seconds since the replica's last acknowledgement.</param>
 public sealed record ReplicaView(long Number, string Address, int Port, ReplicaState State, long Offset, long LagSeconds);

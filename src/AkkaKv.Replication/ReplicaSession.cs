@@ -28,7 +28,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
     private long _watchedAt;
     private long? _behindSince;
 
-    /// <summary>The settings, which another thread may replace at any time.</summary>
+    /// <summary>The settings of the replica's link, which another thread may replace at any time.</summary>
     public ReplicaSettings Settings { get; set; } = settings;
 
     /// <summary>The options that the replica sent in its handshake.</summary>

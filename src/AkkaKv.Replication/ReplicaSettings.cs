@@ -7,7 +7,7 @@ namespace AkkaKv.Replication;
 /// <param name="LagSoftMax">
 /// client-output-buffer-limit replica, soft: a replica that lags by more bytes for <paramref name="LagSoftMs"/> is disconnected. 0 for no limit.
 /// </param>
-/// <param name="LagSoftMs">See <paramref name="LagSoftMax"/>.</param>
+/// <param name="LagSoftMs">For how many milliseconds a replica may lag by more than <paramref name="LagSoftMax"/> before it is disconnected.</param>
 public sealed record ReplicaSettings(
     long TimeoutMs = 60_000,
     long KeepAliveMs = 1_000,

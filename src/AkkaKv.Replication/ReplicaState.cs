@@ -6,17 +6,17 @@ public enum ReplicaState
     /// <summary>The replica waits for the snapshot of its full resynchronisation.</summary>
     WaitsForSnapshot,
 
-    /// <summary>The snapshot is being sent.</summary>
+    /// <summary>The snapshot is being sent to the replica.</summary>
     ReceivesSnapshot,
 
     /// <summary>The replica receives the stream, or is about to.</summary>
     Online,
 
-    /// <summary>The link is closed or being closed.</summary>
+    /// <summary>The replica's link is closed or being closed.</summary>
     Closed,
 }
 
-/// <summary>The names that INFO and ROLE show.</summary>
+/// <summary>The names of the replica states in INFO and ROLE.</summary>
 public static class ReplicaStates
 {
     /// <summary>The name in INFO's slave lines: wait_bgsave, send_bulk, online.</summary>

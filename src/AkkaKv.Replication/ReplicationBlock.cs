@@ -12,7 +12,7 @@ internal sealed class ReplicationBlock
     private int _length;
     private ReplicationBlock? _next;
 
-    /// <summary>All of the block, written or not.</summary>
+    /// <summary>The block's whole memory, including the part not written yet.</summary>
     public Memory<byte> Bytes => _memory.Memory;
 
     /// <summary>The replication offset of the last byte before this block.</summary>
@@ -25,7 +25,7 @@ internal sealed class ReplicationBlock
         set => Volatile.Write(ref _length, value);
     }
 
-    /// <summary>The block that follows. A reader that sees one then sees this block's final length.</summary>
+    /// <summary>The next block of the replication stream. A reader that sees a next block also sees this block's final length.</summary>
     public ReplicationBlock? Next
     {
         get => Volatile.Read(ref _next);
@@ -35,14 +35,14 @@ internal sealed class ReplicationBlock
     /// <summary>The replication offset of the last byte in this block.</summary>
     public long End => Start + Length;
 
-    /// <summary>Adds bytes, which must fit, and shows them to readers.</summary>
+    /// <summary>Appends bytes, which must fit in the block, and makes them visible to readers.</summary>
     public void Append(ReadOnlySpan<byte> bytes)
     {
         bytes.CopyTo(_memory.GetSpan()[_length..]);
         Length = _length + bytes.Length;
     }
 
-    /// <summary>Gives the memory back. The link is cut, so that a forgotten reference to this block does not keep all later ones alive.</summary>
+    /// <summary>Frees the block's memory and unlinks the next block, so that a forgotten reference to this block does not keep all later blocks alive.</summary>
     public void Release()
     {
         Next = null;

@@ -48,16 +48,16 @@ public sealed class ReplicationBuffer
         }
     }
 
-    /// <summary>False while no history is kept. The offset then does not advance.</summary>
+    /// <summary>Whether replication history is being kept. Otherwise the replication offset does not advance.</summary>
     public bool IsActive => _tail is not null;
 
     /// <summary>The offset of the last byte of the stream (master_repl_offset).</summary>
     public long EndOffset { get; private set; }
 
-    /// <summary>The offset of the oldest byte still here (repl_backlog_first_byte_offset), 0 while inactive.</summary>
+    /// <summary>The offset of the oldest byte in the backlog (repl_backlog_first_byte_offset); 0 while there is no backlog.</summary>
     public long FirstOffset => _head is null ? 0 : _head.Start + 1;
 
-    /// <summary>How many bytes of history are here (repl_backlog_histlen).</summary>
+    /// <summary>The number of bytes in the replication backlog (repl_backlog_histlen).</summary>
     public long HistoryLength => _head is null ? 0 : EndOffset - _head.Start;
 
     /// <summary>Memory taken by blocks in use and blocks kept for reuse, in bytes.</summary>
@@ -127,7 +127,7 @@ public sealed class ReplicationBuffer
     /// <summary>True if the byte after <paramref name="offset"/> can be delivered from the history, now or when it comes.</summary>
     public bool Covers(long offset) => _head is not null && offset >= _head.Start && offset <= EndOffset;
 
-    /// <summary>Starts reading after <paramref name="offset"/>.</summary>
+    /// <summary>Opens a cursor that reads the replication stream after <paramref name="offset"/>.</summary>
     /// <param name="offset">The last offset that the reader already has; <see cref="Covers"/> must be true for it.</param>
     /// <param name="lagMax">
     /// Bytes that the reader may be behind before it is cut off, 0 for no limit (the hard limit of client-output-buffer-limit
@@ -200,7 +200,7 @@ public sealed class ReplicationBuffer
         }
     }
 
-    /// <summary>False if a cursor within its limit still needs the block. Cursors beyond their limit are cut off.</summary>
+    /// <summary>Cuts off the cursors that need the block and exceed their lag limit. Returns false if a cursor within its limit still needs the block.</summary>
     private bool CutOffReadersOf(ReplicationBlock block)
     {
         for (var index = _cursors.Count - 1; index >= 0; index--)

@@ -35,10 +35,10 @@ public sealed class ReplicationCursor
     /// </summary>
     public bool IsOverrun => Volatile.Read(ref _lastBlock) is not null;
 
-    /// <summary>Blocks from this start on must not be written over: the reader may be looking at them.</summary>
+    /// <summary>Blocks that start at or after this offset must not be overwritten, because the cursor's reader may be using them.</summary>
     internal long HeldStart => Volatile.Read(ref _heldStart);
 
-    /// <summary>The number of unread bytes.</summary>
+    /// <summary>The number of replication stream bytes that the cursor has not read yet.</summary>
     public long CountUnread()
     {
         var last = _block;
@@ -50,7 +50,7 @@ public sealed class ReplicationCursor
         return last.End - _offset;
     }
 
-    /// <summary>The next contiguous bytes; empty when everything has been read.</summary>
+    /// <summary>The next contiguous bytes of the replication stream; empty when the cursor has read everything.</summary>
     public ReadOnlyMemory<byte> Peek()
     {
         MoveToUnread();
@@ -79,7 +79,7 @@ public sealed class ReplicationCursor
         return total;
     }
 
-    /// <summary>The next <paramref name="count"/> bytes were delivered; they may be forgotten.</summary>
+    /// <summary>Advances the cursor over <paramref name="count"/> delivered bytes, which the buffer may then drop.</summary>
     public void Advance(int count)
     {
         var left = count;

@@ -13,13 +13,13 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     /// <summary>The value of <see cref="SecondOffset"/> while there is no second id.</summary>
     public const long NoSecondOffset = -1;
 
-    /// <summary>True while this node has generated the id itself and has not sent it to any replica.</summary>
+    /// <summary>True while this node has generated its replication id itself and has not sent the id to any replica.</summary>
     private bool _isIdSecret = true;
 
-    /// <summary>The stream in memory. Its end is the offset of this history.</summary>
+    /// <summary>The replication stream in memory, whose end is this history's offset.</summary>
     public ReplicationBuffer Buffer { get; } = buffer;
 
-    /// <summary>master_replid.</summary>
+    /// <summary>The current replication id (master_replid).</summary>
     public ReplicationId Id { get; private set; } = id;
 
     /// <summary>master_replid2: the id before the last promotion, or none.</summary>
@@ -56,13 +56,10 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         return Buffer.Covers(offset) ? SyncDecision.Continue(offset) : SyncDecision.Full(FullSyncReason.OutsideBacklog);
     }
 
-    /// <summary>Records that another node has received the id and follows this history.</summary>
+    /// <summary>Records that another node has received the replication id and follows this history.</summary>
     public void MarkIdShared() => _isIdSecret = false;
 
-    /// <summary>
-    /// Starts keeping history for the first replica of a master. Always under a new id, since what came before was not kept. Nothing
-    /// happens if history is kept already.
-    /// </summary>
+    /// <summary>Starts the backlog for a master's first replica, under a new replication id because earlier writes were not kept. Does nothing if there is a backlog already.</summary>
     public void StartBacklog(ReplicationId fresh)
     {
         if (Buffer.IsActive)

@@ -7,10 +7,10 @@ namespace AkkaKv.Replication;
 /// </summary>
 public readonly record struct ReplicationId
 {
-    /// <summary>Digits of an id.</summary>
+    /// <summary>The number of hexadecimal digits in a replication id.</summary>
     public const int Length = 40;
 
-    /// <summary>Random bytes that <see cref="FromRandom"/> wants.</summary>
+    /// <summary>The number of random bytes that <see cref="FromRandom"/> needs for a replication id.</summary>
     public const int RandomLength = Length / 2;
 
     private static readonly string NoneText = new('0', Length);
@@ -19,19 +19,19 @@ public readonly record struct ReplicationId
 
     private ReplicationId(string text) => _text = text;
 
-    /// <summary>Forty zeros: no history (what INFO shows for an absent second id).</summary>
+    /// <summary>The replication id of forty zeros, which means no history. INFO shows it for an absent second id.</summary>
     public static ReplicationId None => default;
 
     public bool IsNone => _text is null;
 
-    /// <summary>A new id from random bytes.</summary>
+    /// <summary>Creates a replication id from random bytes.</summary>
     public static ReplicationId FromRandom(ReadOnlySpan<byte> random)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(random.Length, RandomLength);
         return new ReplicationId(Convert.ToHexStringLower(random));
     }
 
-    /// <summary>Reads an id in any letter case; false if it is not 40 hexadecimal digits.</summary>
+    /// <summary>Parses a replication id in any letter case; returns false if the text is not 40 hexadecimal digits.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out ReplicationId id)
     {
         id = None;
@@ -53,8 +53,8 @@ public readonly record struct ReplicationId
         return true;
     }
 
-    /// <summary>Reads an id from text.</summary>
-    /// <exception cref="FormatException">It is not 40 hexadecimal digits.</exception>
+    /// <summary>Parses a replication id.</summary>
+    /// <exception cref="FormatException">The replication id is not 40 hexadecimal digits.</exception>
     public static ReplicationId Parse(string text) =>
         TryParse(Encoding.UTF8.GetBytes(text), out var id) ? id : throw new FormatException($"'{text}' is not a replication id");
 

@@ -6,7 +6,7 @@ namespace AkkaKv.Replication;
 /// </summary>
 public sealed class SnapshotPayload
 {
-    /// <summary>Characters of an end mark.</summary>
+    /// <summary>The length of the mark that ends a streamed RDB, in characters.</summary>
     public const int MarkLength = 40;
 
     private readonly byte[]? _mark;
@@ -19,17 +19,17 @@ public sealed class SnapshotPayload
     /// <summary>Bytes of the RDB seen so far.</summary>
     public long Read { get; private set; }
 
-    /// <summary>The whole length, or null if it is not known.</summary>
+    /// <summary>The RDB's total length in bytes, or null if it is not known.</summary>
     public long? Length { get; private init; }
 
-    /// <summary>True once the end was found.</summary>
+    /// <summary>Whether the end of the RDB has been received.</summary>
     public bool IsComplete { get; private set; }
 
     public static SnapshotPayload OfLength(long length) => new(length, null) { Length = length, IsComplete = length == 0 };
 
     public static SnapshotPayload UntilMark(ReadOnlySpan<byte> mark) => new(0, mark.ToArray());
 
-    /// <summary>Takes bytes, emits those of the RDB, and returns how many it took: all, unless the end is among them.</summary>
+    /// <summary>Consumes received bytes and emits those that belong to the RDB. Returns how many bytes were consumed: all, unless the RDB ends among them.</summary>
     public int Take(ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox) =>
         _mark is null ? TakeCounted(bytes, outbox) : TakeUntil(_mark, bytes, outbox);
 
@@ -47,7 +47,7 @@ public sealed class SnapshotPayload
         var heldBefore = _heldLength;
         if (heldBefore > 0)
         {
-            // Rare: the previous piece ended with a prefix of the mark. Search a copy of both pieces.
+            // Rare case: the previous piece ended with a prefix of the RDB's end mark, so search a copy of both pieces.
             byte[] joined = [.. _held.AsSpan(0, heldBefore), .. bytes.Span];
             bytes = joined;
             _heldLength = 0;

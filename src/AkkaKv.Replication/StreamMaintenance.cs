@@ -27,12 +27,12 @@ public sealed class StreamMaintenance(long pingPeriodMs = 10_000, long backlogTt
     /// <summary>repl-backlog-ttl, in milliseconds; 0 keeps the backlog for ever.</summary>
     public long BacklogTtlMs { get; set; } = backlogTtlMs;
 
-    /// <summary>Call about once a second.</summary>
-    /// <param name="now">The current time.</param>
+    /// <summary>Decides whether to ping the replicas or drop the backlog. Call it about once a second.</summary>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
     /// <param name="isMaster">Whether this node is a master. A replica only forwards its master's stream, and keeps its backlog for a later promotion.</param>
     /// <param name="replicaCount">How many replicas are attached.</param>
-    /// <param name="hasBacklog">Whether history is kept.</param>
-    /// <param name="outbox">Where the effects go.</param>
+    /// <param name="hasBacklog">Whether a replication backlog is kept.</param>
+    /// <param name="outbox">Receives the maintenance actions that the caller must perform.</param>
     public void Step(long now, bool isMaster, int replicaCount, bool hasBacklog, List<StreamMaintenanceEffect> outbox)
     {
         if (!isMaster)

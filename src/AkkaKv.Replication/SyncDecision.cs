@@ -34,7 +34,7 @@ public readonly record struct SyncDecision
     /// <summary>The last offset that the replica has. Valid only for a partial resynchronisation.</summary>
     public long Offset { get; }
 
-    /// <summary>Why a full resynchronisation is needed. Valid only for a full one.</summary>
+    /// <summary>Why a full resynchronisation is needed. Not valid for a partial resynchronisation.</summary>
     public FullSyncReason Reason { get; }
 
     public static SyncDecision Continue(long offset) => new(true, offset, default);

@@ -6,9 +6,9 @@ public enum TakeoverRequest
     /// <summary>No takeover: the other node is already the master.</summary>
     None,
 
-    /// <summary>The other node takes over only if it has the whole stream.</summary>
+    /// <summary>The target replica takes over as master only if it has the whole replication stream.</summary>
     Lossless,
 
-    /// <summary>The other node takes over even if it has not caught up (FAILOVER … FORCE).</summary>
+    /// <summary>The target replica takes over as master even if it has not caught up (FAILOVER … FORCE).</summary>
     Forced,
 }

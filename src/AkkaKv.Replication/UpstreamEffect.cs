@@ -22,12 +22,12 @@ public abstract record UpstreamEffect
         public static readonly Disconnect Instance = new();
     }
 
-    /// <summary>Send these bytes.</summary>
+    /// <summary>Send these bytes to the master.</summary>
     public sealed record Send(ReadOnlyMemory<byte> Bytes) : UpstreamEffect;
 
     /// <summary>A snapshot is coming that has the master's history up to an offset: prepare to load it beside the present data.</summary>
     /// <param name="Id">The id of the master's history.</param>
-    /// <param name="Offset">Its offset at the moment of the snapshot.</param>
+    /// <param name="Offset">The master's replication offset at the moment of the snapshot.</param>
     public sealed record BeginLoad(ReplicationId Id, long Offset) : UpstreamEffect
     {
         /// <summary>The epoch of a master that leads a quorum, whose data include every acknowledged write; otherwise 0.</summary>
@@ -64,6 +64,6 @@ public abstract record UpstreamEffect
     /// <summary>The stream has stopped. Discard any incomplete command or transaction; the master sends it again.</summary>
     public sealed record LinkDown(string Reason) : UpstreamEffect;
 
-    /// <summary>Log this message.</summary>
+    /// <summary>Write a message about the link to the master to the log.</summary>
     public sealed record Announce(string Text, bool IsWarning = false) : UpstreamEffect;
 }

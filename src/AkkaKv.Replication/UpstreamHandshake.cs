@@ -16,7 +16,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
 
     private readonly Queue<string> _awaited = new();
 
-    /// <summary>Reused, because with a quorum each piece of the stream is acknowledged.</summary>
+    /// <summary>The buffer for REPLCONF ACK, reused because with a quorum each piece of the replication stream is acknowledged.</summary>
     private readonly ArrayBufferWriter<byte> _ack = new();
     private int _loginsNotRefused;
 
@@ -25,7 +25,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     /// <summary>The epoch of the master's lease, if it leads a shard with a quorum; else 0.</summary>
     public long MasterEpoch { get; private set; }
 
-    /// <summary>True when every answer has come.</summary>
+    /// <summary>Whether the master has answered every handshake request.</summary>
     public bool IsComplete => _awaited.Count == 0;
 
     /// <summary>Builds the AUTH and REPLCONF requests as one pipeline.</summary>
@@ -58,10 +58,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         return output.WrittenMemory;
     }
 
-    /// <summary>
-    /// Takes the next answer; returns why the handshake must be given up, or null. Only authentication may not fail: old masters
-    /// know fewer options, and that does no harm.
-    /// </summary>
+    /// <summary>Processes the master's next handshake reply; returns why the handshake must be given up, or null. Only an authentication error is fatal: old masters know fewer options, which does no harm.</summary>
     public string? Answer(string line)
     {
         var request = _awaited.Dequeue();

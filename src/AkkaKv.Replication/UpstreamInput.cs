@@ -7,7 +7,7 @@ public abstract record UpstreamInput
     {
     }
 
-    /// <summary>Follow the master.</summary>
+    /// <summary>Start replicating from the master.</summary>
     public sealed record Start : UpstreamInput
     {
         public static readonly Start Instance = new();
@@ -29,13 +29,13 @@ public abstract record UpstreamInput
         public QuorumMemberHello? Member { get; init; }
     }
 
-    /// <summary>The connection is made.</summary>
+    /// <summary>The connection to the master is established.</summary>
     public sealed record Connected : UpstreamInput
     {
         public static readonly Connected Instance = new();
     }
 
-    /// <summary>The connection could not be made, or is lost.</summary>
+    /// <summary>The connection to the master could not be established, or was lost.</summary>
     public sealed record Disconnected(string Reason) : UpstreamInput;
 
     /// <summary>The snapshot is now this node's data, and its history the master's.</summary>
@@ -45,8 +45,8 @@ public abstract record UpstreamInput
     }
 
     /// <summary>The snapshot cannot be loaded. This node's data are unchanged.</summary>
-    /// <param name="Reason">What is wrong.</param>
-    /// <param name="IsUnsupported">Whether the snapshot holds a type that does not exist here, so that the next one will fail as well.</param>
+    /// <param name="Reason">Why the snapshot cannot be loaded.</param>
+    /// <param name="IsUnsupported">Whether the snapshot holds a data type that this server does not support, so that the next snapshot will fail as well.</param>
     public sealed record LoadFailed(string Reason, bool IsUnsupported = false) : UpstreamInput;
 
     /// <summary>REPLICAOF has named the same master again: the long pause after a snapshot with an unsupported type ends. Nothing else changes.</summary>
@@ -55,7 +55,7 @@ public abstract record UpstreamInput
         public static readonly EndBackOff Instance = new();
     }
 
-    /// <summary>The stream is applied up to this offset.</summary>
+    /// <summary>The replica has applied the replication stream up to this offset.</summary>
     public sealed record Applied(long Offset) : UpstreamInput;
 
     /// <summary>The stream contained REPLCONF GETACK after this offset.</summary>
@@ -69,7 +69,7 @@ public abstract record UpstreamInput
         public static readonly TryAgain Instance = new();
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>A timer tick, on which the link to the master checks its deadlines.</summary>
     public sealed record Tick : UpstreamInput
     {
         public static readonly Tick Instance = new();

@@ -13,7 +13,7 @@ namespace AkkaKv.Replication;
 ///                       └───────────────────────── any failure, from any of these
 /// </code>
 /// </summary>
-/// <remarks>`now` is monotonic milliseconds.</remarks>
+/// <remarks>The link's `now` arguments are monotonic milliseconds.</remarks>
 public sealed class UpstreamLink(UpstreamSettings settings)
 {
     private const long KeepAliveMs = 1_000;
@@ -44,7 +44,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     /// <summary>Whether each piece of the stream is confirmed as soon as it is applied, because the master's clients wait for the confirmation.</summary>
     public bool ConfirmsAtOnce { get; set; }
 
-    /// <summary>The highest offset to confirm. The node could still lose the writes after it.</summary>
+    /// <summary>The highest replication offset that the replica may acknowledge, because it could still lose later writes.</summary>
     public long KeptOffset { get; set; } = long.MaxValue;
 
     /// <summary>The fsynced offset, which is sent with every confirmation; null without an append-only file.</summary>
@@ -160,7 +160,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         return used;
     }
 
-    /// <summary>The link as INFO shows it.</summary>
+    /// <summary>The state of the link to the master, as INFO shows it.</summary>
     public UpstreamView View() => new(
         Settings.Host,
         Settings.Port,
@@ -397,7 +397,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         Wait(outbox);
     }
 
-    /// <summary>Each attempt costs the master a snapshot, so the next one comes only after minutes.</summary>
+    /// <summary>Fails the link and waits minutes before reconnecting, because each attempt costs the master a snapshot.</summary>
     private void BackOff(long now, string reason, List<UpstreamEffect> outbox)
     {
         if (!_hasMetUnsupported)

@@ -8,11 +8,11 @@ namespace AkkaKv.Replication;
 /// <param name="ListeningPort">The port on which this node serves its own clients, as the master shall show it.</param>
 /// <param name="AnnouncedAddress">replica-announce-ip; empty for the address that the master sees.</param>
 /// <param name="SourceAddress">bind-source-addr; empty for the system's choice.</param>
-/// <param name="User">masteruser; empty for the default user.</param>
-/// <param name="Password">masterauth; empty for none.</param>
+/// <param name="User">The user as whom the replica logs in at its master (masteruser); empty for the default user.</param>
+/// <param name="Password">The password with which the replica logs in at its master (masterauth); empty for none.</param>
 /// <param name="TimeoutMs">repl-timeout: a master that is silent for this time, in any state, is considered dead.</param>
-/// <param name="RetryMinMs">Pause before the first new attempt after a failure; doubles with each.</param>
-/// <param name="RetryMaxMs">Longest pause between attempts. Redis's fixed pause is one second.</param>
+/// <param name="RetryMinMs">The delay before the first reconnect to the master after a failure; it doubles with each further failure.</param>
+/// <param name="RetryMaxMs">The longest delay between attempts to reconnect to the master. Redis's fixed delay is one second.</param>
 /// <param name="RetrySpread">
 /// Jitter: the fraction, 0 to 1, by which all pauses are extended. Each replica picks it at random, so that a master's replicas do not reconnect together.
 /// </param>

@@ -3,48 +3,48 @@ namespace AkkaKv.Replication;
 /// <summary>The state of a replica's link to its master.</summary>
 public enum UpstreamState
 {
-    /// <summary>No link is wanted.</summary>
+    /// <summary>The node is not replicating from a master.</summary>
     Stopped,
 
-    /// <summary>Waits for the next attempt, or for the position from which to continue.</summary>
+    /// <summary>The replica waits for its next connection attempt, or for the replication position from which to continue.</summary>
     Waiting,
 
-    /// <summary>The connection is being made.</summary>
+    /// <summary>The replica is connecting to the master.</summary>
     Connecting,
 
-    /// <summary>PING was sent.</summary>
+    /// <summary>The replica has sent PING and waits for the master's reply.</summary>
     AwaitsPong,
 
-    /// <summary>AUTH and REPLCONF were sent.</summary>
+    /// <summary>The replica has sent AUTH and REPLCONF and waits for the master's replies.</summary>
     AwaitsAnswers,
 
-    /// <summary>PSYNC was sent.</summary>
+    /// <summary>The replica has sent PSYNC and waits for the master's reply.</summary>
     AwaitsSync,
 
-    /// <summary>A full resynchronisation was promised; its header has not come yet.</summary>
+    /// <summary>The master has announced a full resynchronisation, but the snapshot's header has not arrived yet.</summary>
     AwaitsSnapshot,
 
-    /// <summary>The RDB is arriving.</summary>
+    /// <summary>The replica is receiving the master's RDB snapshot.</summary>
     ReceivesSnapshot,
 
-    /// <summary>The RDB is complete, the host is taking it over.</summary>
+    /// <summary>The RDB snapshot has been received, and the replica is replacing its data with it.</summary>
     Loading,
 
-    /// <summary>The stream is flowing.</summary>
+    /// <summary>The replica is receiving the replication stream.</summary>
     Streaming,
 }
 
-/// <summary>The names that INFO and ROLE show.</summary>
+/// <summary>How INFO and ROLE show the state of a replica's link to its master.</summary>
 public static class UpstreamStates
 {
-    /// <summary>master_link_status:up.</summary>
+    /// <summary>Whether INFO shows master_link_status:up in this state.</summary>
     public static bool IsUp(this UpstreamState state) => state == UpstreamState.Streaming;
 
-    /// <summary>master_sync_in_progress:1.</summary>
+    /// <summary>Whether INFO shows master_sync_in_progress:1 in this state.</summary>
     public static bool IsSyncing(this UpstreamState state) =>
         state is UpstreamState.AwaitsSnapshot or UpstreamState.ReceivesSnapshot or UpstreamState.Loading;
 
-    /// <summary>The fourth element of a replica's ROLE.</summary>
+    /// <summary>The link state's name in the fourth element of a replica's ROLE reply.</summary>
     public static string RoleName(this UpstreamState state) => state switch
     {
         UpstreamState.Stopped => "none",

@@ -1,11 +1,11 @@
 namespace AkkaKv.Replication;
 
 /// <summary>The link to the master at some moment, with the instants from which INFO's "seconds ago" are counted (monotonic milliseconds).</summary>
-/// <param name="Host">master_host.</param>
-/// <param name="Port">master_port.</param>
-/// <param name="State">The state of the link.</param>
+/// <param name="Host">The master's host (master_host).</param>
+/// <param name="Port">The master's port (master_port).</param>
+/// <param name="State">The state of the link to the master.</param>
 /// <param name="LastIoAt">When something last came from the master; null without a connection.</param>
-/// <param name="DownSince">When the stream stopped; null while it flows and if it never did.</param>
+/// <param name="DownSince">When the replication stream stopped; null while the stream is running or if it never started.</param>
 /// <param name="Sync">The running full resynchronisation, if there is one.</param>
 public sealed record UpstreamView(string Host, int Port, UpstreamState State, long? LastIoAt, long? DownSince, SyncProgress? Sync)
 {

@@ -7,7 +7,7 @@ public interface IRouterHost
 {
     /// <summary>Connects to a master. The endpoint gets <see cref="RouterEndpoint.OnConnected"/> or <see cref="RouterEndpoint.OnClosed"/>.</summary>
     /// <param name="master">The master's address.</param>
-    /// <param name="endpoint">Receives the connection's events.</param>
+    /// <param name="endpoint">The endpoint that receives the events of the new connection to the master.</param>
     /// <param name="beside">An open connection to the same master, given if the new one will carry the requests of many clients.</param>
     void Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside);
 
@@ -27,29 +27,29 @@ public interface IRouterHost
 /// <summary>One connection of a router, to a client or to a master.</summary>
 public interface IRouterSocket
 {
-    /// <summary>Bytes that the system has not taken yet.</summary>
+    /// <summary>The number of output bytes that the operating system has not accepted yet.</summary>
     long UnsentBytes { get; }
 
-    /// <summary>Takes all of <paramref name="bytes"/>. If some stay unsent, <see cref="RouterEndpoint.OnDrained"/> follows.</summary>
+    /// <summary>Sends all of <paramref name="bytes"/>. If some must be buffered, <see cref="RouterEndpoint.OnDrained"/> is called once they are sent.</summary>
     void Send(OutputBuffer bytes);
 
     /// <summary>Resumes receiving after <see cref="RouterEndpoint.WantsInput"/> was false, and offers the unconsumed input again.</summary>
     void ResumeInput();
 
-    /// <summary>Sends these last bytes together with the end of the stream.</summary>
+    /// <summary>Sends the connection's last bytes, then closes the connection.</summary>
     void SendAndClose(OutputBuffer bytes);
 
-    /// <summary>Closes at once.</summary>
+    /// <summary>Closes the socket without sending pending output.</summary>
     void Close();
 }
 
-/// <summary>The loop's side of a connection. Its methods are called between <see cref="RouterLoop.Begin"/> and <see cref="RouterLoop.Flush"/>.</summary>
+/// <summary>The router loop's side of a connection, which receives the socket's events. Its methods are called between <see cref="RouterLoop.Begin"/> and <see cref="RouterLoop.Flush"/>.</summary>
 public abstract class RouterEndpoint
 {
-    /// <summary>Read after <see cref="OnInput"/>. If false, nothing is received until <see cref="IRouterSocket.ResumeInput"/>.</summary>
+    /// <summary>Whether the endpoint wants more input; read after <see cref="OnInput"/>. If false, nothing is received until <see cref="IRouterSocket.ResumeInput"/>.</summary>
     public abstract bool WantsInput { get; }
 
-    /// <summary>The connection is established.</summary>
+    /// <summary>Called when the connection is established.</summary>
     public abstract void OnConnected(IRouterSocket socket);
 
     /// <summary>Handles the input in [start, end). Returns the position up to which it is consumed; the rest must be offered again.</summary>
@@ -58,7 +58,7 @@ public abstract class RouterEndpoint
     /// <summary>The peer has closed its sending side.</summary>
     public abstract void OnEndOfInput();
 
-    /// <summary>Output that had to wait has been sent.</summary>
+    /// <summary>Called when the connection's buffered output has been sent.</summary>
     public abstract void OnDrained();
 
     /// <summary>The connection has ended, or could not be made.</summary>

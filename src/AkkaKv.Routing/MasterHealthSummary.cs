@@ -2,11 +2,11 @@ using AkkaKv.Routing.Masters;
 
 namespace AkkaKv.Routing;
 
-/// <summary>The masters with slots, as a router sees them.</summary>
+/// <summary>A summary of the health of the masters that own slots, as a router sees them.</summary>
 /// <param name="Unreached">The number of masters that the router cannot connect to.</param>
 /// <param name="RefuseAll">All reachable masters refuse reads and writes.</param>
 /// <param name="TakeWrites">All masters report that they accept writes.</param>
-/// <param name="IsPending">Newer reports have been requested and not received yet.</param>
+/// <param name="IsPending">Whether newer health reports have been requested from the masters and not received yet.</param>
 public readonly record struct MasterHealthSummary(int Unreached, bool RefuseAll, bool TakeWrites, bool IsPending)
 {
     internal static MasterHealthSummary Of(List<RoutedShard> shards)

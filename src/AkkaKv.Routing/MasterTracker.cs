@@ -11,12 +11,12 @@ public sealed class MasterTracker
 
     private long _namedAt;
 
-    /// <summary>The master; null while no sentinel has named one.</summary>
+    /// <summary>The current master; null until a sentinel has named one.</summary>
     public MasterAddress? Current { get; private set; }
 
     /// <summary>A sentinel names a master. Returns whether that changes <see cref="Current"/>.</summary>
-    /// <param name="named">The reported master.</param>
-    /// <param name="now">Monotonic milliseconds.</param>
+    /// <param name="named">The master that the sentinel reported.</param>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
     public bool OnReport(MasterAddress named, long now)
     {
         if (named.ConfigEpoch < Current?.ConfigEpoch && now - _namedAt < ForgottenAfterMs)

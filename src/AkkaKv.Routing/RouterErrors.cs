@@ -3,7 +3,7 @@ using System.Text;
 namespace AkkaKv.Routing;
 
 /// <summary>An error reply that the router generates itself.</summary>
-/// <param name="kind">The kind under which the statistics count it.</param>
+/// <param name="kind">The category under which the router's statistics count the error.</param>
 /// <param name="text">The error prefix and message.</param>
 internal sealed class RouterError(RouterErrorKind kind, string text)
 {
@@ -54,7 +54,7 @@ internal static class RouterErrors
 
     public static RouterError OneServerOnly { get; } = Refused("ERR This command is for one server; a router of several shards does not pass it on");
 
-    /// <summary>A master takes a replica's host from its connection, so sentinels would watch or promote the router's address.</summary>
+    /// <summary>The error for a replica that connects through the router. A master takes a replica's host from its connection, so sentinels would watch or promote the router's address.</summary>
     public static RouterError Replica { get; } =
         Refused("ERR A replica cannot follow a router, because it would be known by the router's address; let it follow the master itself");
 
@@ -89,7 +89,7 @@ internal static class RouterErrors
     public static bool HidesReply(ReadOnlySpan<byte> error) =>
         error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-MISCONF The command was executed"u8);
 
-    /// <summary>Whether the slot is another shard's.</summary>
+    /// <summary>Whether an error is a MOVED redirection to another shard.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);
 
     /// <summary>
@@ -101,7 +101,7 @@ internal static class RouterErrors
         || error.StartsWith("-UNBLOCKED force unblock"u8) || (error.StartsWith("-EXECABORT "u8) && error.IndexOf("READONLY "u8) > 0)
         || error.StartsWith("-TRYAGAIN This slot has just come "u8) || error.StartsWith("-TRYAGAIN This node has not heard "u8);
 
-    /// <summary>Whether the same request may succeed in a moment.</summary>
+    /// <summary>Whether an error is transient, so that the same request may succeed in a moment.</summary>
     public static bool IsTransient(string error) =>
         error.Split(' ')[0] is "LOADING" or "TRYAGAIN" or "BUSY" or "READONLY" or "MASTERDOWN" or "UNKNOWNOUTCOME" or "MISCONF";
 }

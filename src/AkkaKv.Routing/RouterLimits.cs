@@ -9,10 +9,10 @@ public sealed record RouterLimits
     /// <summary>With this many bytes of unanswered requests, nothing more is read from a client that reads its replies.</summary>
     public long ParkBytesMax { get; init; } = 1024 * 1024;
 
-    /// <summary>A client for which the router holds more bytes is disconnected.</summary>
+    /// <summary>The most bytes that the router holds for one client before it disconnects that client.</summary>
     public long ClientBytesMax { get; init; } = 2L * 1024 * 1024 * 1024;
 
-    /// <summary>While the router holds more bytes for all clients together, it disconnects the largest.</summary>
+    /// <summary>The most bytes that the router holds for all clients together. Above this limit it disconnects the client that uses the most memory.</summary>
     public long TotalBytesMax { get; init; } = 4L * 1024 * 1024 * 1024;
 
     /// <summary>How long a replaced master may take to answer the requests in flight.</summary>

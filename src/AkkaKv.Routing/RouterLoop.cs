@@ -28,7 +28,7 @@ public sealed class RouterLoop
     /// <summary>Creates a loop that knows no master yet.</summary>
     /// <param name="host">The loop's network and timers.</param>
     /// <param name="common">The state shared with the router's other loops.</param>
-    /// <param name="clock">The time.</param>
+    /// <param name="clock">The clock for the router loop's timeouts.</param>
     /// <param name="hasShards">Whether keys belong to slots. If not, there is one master.</param>
     public RouterLoop(IRouterHost host, RouterSharedState common, IClock clock, bool hasShards)
     {
@@ -68,7 +68,7 @@ public sealed class RouterLoop
 
     internal long NowMs { get; private set; }
 
-    /// <summary>Reads the clock for the event that follows.</summary>
+    /// <summary>Reads the clock before the router loop handles an event.</summary>
     public void Begin()
     {
         NowNanoseconds = _clock.Nanoseconds;
@@ -77,7 +77,7 @@ public sealed class RouterLoop
 
     /// <summary>A client has connected. The endpoint must get <see cref="RouterEndpoint.OnConnected"/> next.</summary>
     /// <param name="address">The client's address.</param>
-    /// <param name="localAddress">The address that it connected to.</param>
+    /// <param name="localAddress">The router's address that the client connected to.</param>
     public RouterEndpoint Accept(string address, string localAddress)
     {
         var client = new RoutedClient(this, Host.NextClientId(), address, localAddress);
@@ -114,14 +114,14 @@ public sealed class RouterLoop
         WakeAll();
     }
 
-    /// <summary>Takes no new requests, and closes each client's connection when its earlier ones are answered.</summary>
+    /// <summary>Stops taking new requests, and closes each client's connection when its earlier requests are answered.</summary>
     public void Drain()
     {
         IsDraining = true;
         WakeAll();
     }
 
-    /// <summary>Closes all connections at once.</summary>
+    /// <summary>Closes all of the router loop's connections without waiting for replies.</summary>
     public void Close()
     {
         IsDraining = true;
@@ -165,7 +165,7 @@ public sealed class RouterLoop
             _dueClients[i].Advance();
         }
 
-        // Masters first, so that they work while the clients are answered.
+        // Flush the connections to masters first, so that the masters work while the clients are answered.
         foreach (var connection in _dueConnections)
         {
             connection.Flush();
@@ -173,7 +173,7 @@ public sealed class RouterLoop
 
         _dueConnections.Clear();
 
-        // Closing a client may make others due.
+        // Closing a client may schedule other clients for processing.
         var count = _dueClients.Count;
         for (var i = 0; i < count; i++)
         {

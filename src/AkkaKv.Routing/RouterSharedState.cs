@@ -6,7 +6,7 @@ using AkkaKv.Routing.Searching;
 namespace AkkaKv.Routing;
 
 /// <summary>The state that all loops of one router share. Thread-safe.</summary>
-/// <param name="limits">The router's limits.</param>
+/// <param name="limits">The router's timeouts and memory limits.</param>
 /// <param name="secret">The cluster's secret; empty if the router has none.</param>
 public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret)
 {

@@ -17,25 +17,25 @@ public enum RouterErrorKind
     /// <summary>The slot's new owner was not known in time.</summary>
     SlotMoved,
 
-    /// <summary>Keys of several slots.</summary>
+    /// <summary>A request had keys in several hash slots.</summary>
     CrossSlot,
 
     /// <summary>A command that the router does not pass on.</summary>
     Refused,
 
-    /// <summary>Input that is not RESP.</summary>
+    /// <summary>The client sent input that is not valid RESP.</summary>
     Protocol,
 
-    /// <summary>Closed because the client's state was lost with a master.</summary>
+    /// <summary>The client was disconnected because its connection state was lost with a master.</summary>
     StateLost,
 
-    /// <summary>Closed by <c>client-output-buffer-limit</c>.</summary>
+    /// <summary>The client was disconnected by <c>client-output-buffer-limit</c>.</summary>
     OutputLimit,
 
-    /// <summary>Closed by the router's limits on memory.</summary>
+    /// <summary>The client was disconnected by the router's memory limits.</summary>
     MemoryLimit,
 
-    /// <summary>Closed by <c>timeout</c>.</summary>
+    /// <summary>The client was disconnected for being idle longer than <c>timeout</c>.</summary>
     IdleTimeout,
 }
 
@@ -53,7 +53,7 @@ public sealed class RouterStatistics
     /// <summary>The answered requests in each latency bucket, not cumulative; the last bucket has no bound. Blocking commands are left out.</summary>
     public IReadOnlyList<long> Latencies => _latencies;
 
-    /// <summary>The sum of those latencies.</summary>
+    /// <summary>The sum of the answered requests' latencies, in nanoseconds.</summary>
     public long LatencySumNanoseconds { get; private set; }
 
     /// <summary>Requests that were received and are not sent to a master yet.</summary>

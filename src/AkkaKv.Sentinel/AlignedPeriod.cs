@@ -6,6 +6,6 @@ namespace AkkaKv.Sentinel;
 /// </summary>
 public static class AlignedPeriod
 {
-    /// <summary>The next time after <paramref name="last"/>, at most one period later; milliseconds.</summary>
+    /// <summary>The first multiple of the period after <paramref name="last"/>, in milliseconds.</summary>
     public static long After(long last, long period) => last + period - (((last % period) + period) % period);
 }

@@ -12,7 +12,7 @@ public sealed class CommandNames : IEquatable<CommandNames>
     {
     }
 
-    /// <summary>Every command has its usual name.</summary>
+    /// <summary>The command names of instances that have renamed no command.</summary>
     public static CommandNames Usual { get; } = new();
 
     /// <summary>The renamed commands, by their usual names in order.</summary>

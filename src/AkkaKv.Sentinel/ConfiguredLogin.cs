@@ -4,9 +4,9 @@ using AkkaKv.Platform;
 namespace AkkaKv.Sentinel;
 
 /// <summary>The currently configured login for a master's nodes. A password from SENTINEL SET applies only until the configured one changes.</summary>
-/// <param name="User">Null for the default user.</param>
-/// <param name="Passwords">The configured passwords.</param>
-/// <param name="IsFromFile">Whether they come from a file.</param>
+/// <param name="User">The user name for logging in at the master's nodes; null for the default user.</param>
+/// <param name="Passwords">The configured passwords for the master's nodes.</param>
+/// <param name="IsFromFile">Whether the passwords come from a file.</param>
 /// <param name="IsOnlyDefault">The master was added by SENTINEL MONITOR, so a password that was set for it is independent of the configuration.</param>
 public sealed record ConfiguredLogin(string? User, SecretPair Passwords, bool IsFromFile, bool IsOnlyDefault) : SentinelInput
 {

@@ -39,13 +39,13 @@ public sealed class MasterMonitor
     private bool _isStarted;
     private bool _isEnded;
 
-    /// <summary>Begins to watch; the first <see cref="Step"/> opens the links.</summary>
-    /// <param name="identity">This sentinel.</param>
+    /// <summary>Creates the monitor of one master; the first <see cref="Step"/> opens the connections.</summary>
+    /// <param name="identity">This sentinel's id and address.</param>
     /// <param name="settings">The configured settings; run-time settings in <paramref name="restored"/> override them.</param>
-    /// <param name="timings">Periods and timeouts.</param>
+    /// <param name="timings">The sentinel's periods and timeouts.</param>
     /// <param name="voters">The configured voters; null: all sentinels that watch the same master, as in Redis.</param>
-    /// <param name="restored">The persisted state; null if there is none.</param>
-    /// <param name="now">Monotonic milliseconds.</param>
+    /// <param name="restored">The sentinel's persisted state for this master; null if there is none.</param>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
     /// <param name="seed">Seed of the small jitters; the same seed and inputs give the same effects.</param>
     public MasterMonitor(
         SentinelIdentity identity,
@@ -90,7 +90,7 @@ public sealed class MasterMonitor
         init => State.Beacons = value;
     }
 
-    /// <summary>The settings in force.</summary>
+    /// <summary>The master's current settings.</summary>
     public MasterSettings Settings => State.Settings;
 
     /// <summary>The master address that clients are given.</summary>
@@ -102,10 +102,10 @@ public sealed class MasterMonitor
     /// <summary>The silence after which an instance is down, in milliseconds: down-after-milliseconds, or more if replies are usually late.</summary>
     public long SilenceMaxMs => State.DownTimeout.LimitMs;
 
-    /// <summary>The epoch of the configuration in force.</summary>
+    /// <summary>The epoch in which the master's current address was decided.</summary>
     public long ConfigEpoch => State.ConfigEpoch;
 
-    /// <summary>The newest epoch seen.</summary>
+    /// <summary>The newest election epoch that this sentinel has seen for the master.</summary>
     public long CurrentEpoch => State.CurrentEpoch;
 
     /// <summary>When <see cref="Step"/> must be called again at the latest. A much later call triggers TILT.</summary>
@@ -118,9 +118,9 @@ public sealed class MasterMonitor
     internal bool MayVote => _votes.MayVote;
 
     /// <summary>Takes in one input and advances everything to <paramref name="now"/>.</summary>
-    /// <param name="now">Monotonic milliseconds; not smaller than before, or it is TILT.</param>
-    /// <param name="input">The input; <see cref="TimePassed"/> if there is none.</param>
-    /// <param name="outbox">Effects are appended.</param>
+    /// <param name="now">The current time in monotonic milliseconds. A value smaller than the previous one triggers TILT.</param>
+    /// <param name="input">The event for the monitor to process; <see cref="TimePassed"/> if there is none.</param>
+    /// <param name="outbox">Receives the effects that the caller must perform.</param>
     public void Step(long now, SentinelInput input, SentinelOutbox outbox)
     {
         if (_isEnded)
@@ -161,7 +161,7 @@ public sealed class MasterMonitor
     /// The RESP form of a vote request: votes if it still can. The reply must not be sent before the effects appended here, a
     /// <see cref="Persist"/> among them, are performed.
     /// </summary>
-    /// <returns>The current vote: the candidate and the epoch.</returns>
+    /// <returns>This sentinel's current vote: the candidate's id and the election epoch.</returns>
     public (string Leader, long LeaderEpoch) Vote(long now, string candidate, long epoch, SentinelOutbox outbox)
     {
         Step(now, TimePassed.Instance, outbox);

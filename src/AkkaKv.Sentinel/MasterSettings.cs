@@ -9,13 +9,13 @@ namespace AkkaKv.Sentinel;
 /// </summary>
 public sealed record MasterSettings
 {
-    /// <summary>See <see cref="StuckAfterMs"/>.</summary>
+    /// <summary>The default of <see cref="StuckAfterMs"/>, in milliseconds.</summary>
     public const long StuckAfterDefaultMs = 30_000;
 
-    /// <summary>The name clients ask for.</summary>
+    /// <summary>The master's name, by which clients ask the sentinel for its address.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Where the master is when nothing newer has been learned (config epoch 0).</summary>
+    /// <summary>The master's configured address, which applies until a newer one is learned (config epoch 0).</summary>
     public required HostPort Address { get; init; }
 
     /// <summary>How many sentinels must see the master down before a failover is tried; 1 or more.</summary>
@@ -45,7 +45,7 @@ public sealed record MasterSettings
     /// <summary>A fingerprint of the password that was configured when these settings were made; null: unknown. See <see cref="ConfiguredLogin"/>.</summary>
     public string? ConfiguredPasswordMark { get; init; }
 
-    /// <summary>The login at the instances.</summary>
+    /// <summary>The user and passwords with which the sentinel logs in at the instances.</summary>
     public Credentials Credentials => new(AuthUser ?? "", new SecretPair(AuthPassword ?? "", FallbackPassword));
 
     /// <summary>The script to run for warning events; null for none.</summary>

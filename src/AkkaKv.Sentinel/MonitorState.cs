@@ -44,7 +44,7 @@ internal sealed class MonitorState
     /// <summary>The time of the present step, monotonic milliseconds.</summary>
     public long Now { get; set; }
 
-    /// <summary>See <see cref="SteadyClock.AheadMs"/>.</summary>
+    /// <summary>By how many milliseconds the monitor's time is ahead of the host's clock; see <see cref="SteadyClock.AheadMs"/>.</summary>
     public long AheadOfHostMs { get; set; }
 
     public long StartedAt { get; }
@@ -170,9 +170,9 @@ internal sealed class MonitorState
     }
 
     /// <summary>Runs the client-reconfig-script for a change of master.</summary>
-    /// <param name="isLeader">Whether this sentinel leads the failover, or heard of it.</param>
-    /// <param name="from">The old master.</param>
-    /// <param name="to">The new one.</param>
+    /// <param name="isLeader">Whether this sentinel leads the failover, rather than having learned of it from another sentinel.</param>
+    /// <param name="from">The old master's address.</param>
+    /// <param name="to">The new master's address.</param>
     public void RunClientReconfigScript(bool isLeader, HostPort from, HostPort to)
     {
         if (Settings.ClientReconfigScript is not { } script)
@@ -236,7 +236,7 @@ internal sealed class MonitorState
         HasPromisedElsewhere = HasUnknownLeaseHolder || (LeaseHolder is { } holder && holder != CurrentAddress),
     };
 
-    /// <summary>SENTINEL SIMULATE-FAILURE: ends the process if this point was chosen for it.</summary>
+    /// <summary>Ends the process if SENTINEL SIMULATE-FAILURE has selected this step of the failover.</summary>
     public void CrashIfSimulated(int flag)
     {
         if ((SimulatedFailures & flag) == 0)

@@ -17,7 +17,7 @@ internal sealed class AssociationReports : HandlerActor
     private readonly ILoggingAdapter _log = Context.GetActorLog();
     private readonly Dictionary<Address, (string Reason, long At)> _reported = [];
 
-    /// <summary>Creates the actor.</summary>
+    /// <summary>Creates the actor that logs why other nodes cannot be reached.</summary>
     public AssociationReports()
     {
         Receive<AssociationErrorEvent>(OnError);

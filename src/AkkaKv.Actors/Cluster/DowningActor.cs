@@ -19,7 +19,7 @@ internal sealed class DowningActor : HandlerActor
 {
     private const long CheckIntervalMs = 500;
 
-    /// <summary>How long another node's report that it reaches a member counts.</summary>
+    /// <summary>For how many milliseconds the downing actor trusts another node's report that it can reach a member.</summary>
     private const long ReportValidMs = 2_000;
 
     private readonly ILoggingAdapter _log = Context.GetActorLog();
@@ -31,7 +31,7 @@ internal sealed class DowningActor : HandlerActor
     private volatile bool _sawUnreachable;
     private ICancelable? _looking;
 
-    /// <summary>Creates the actor.</summary>
+    /// <summary>Creates the actor that downs unreachable cluster members.</summary>
     public DowningActor()
     {
         Receive<CheckTick>(_ => OnCheck());
@@ -43,7 +43,7 @@ internal sealed class DowningActor : HandlerActor
     {
         var (self, interval) = (Self, TimeSpan.FromMilliseconds(CheckIntervalMs));
 
-        // Checked on the scheduler's thread, so the actor is not woken while all members are reachable. One extra check resets the policy's timers.
+        // Reachability is checked on the scheduler's thread, so the downing actor is not woken while all members are reachable. One extra check resets the downing policy's timers.
         _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(interval, interval, () =>
         {
             if (_sawUnreachable || _cluster.State.Unreachable.Count > 0)
@@ -72,7 +72,7 @@ internal sealed class DowningActor : HandlerActor
         _sawUnreachable = state.Unreachable.Count > 0;
         ReportReached(state);
 
-        // Only leaders get the reports, so a new leader restarts the timers.
+        // Only cluster leaders get reachability reports, so a new leader restarts the downing timers.
         var decides = state.Unreachable.Count > 0 && _cluster.SelfAddress.Equals(state.Leader);
         foreach (var address in _policy.SelectMembersToDown(decides ? Describe(state) : [], elapsedMs))
         {

@@ -9,21 +9,18 @@ internal interface IMembership
     /// <summary>This node's address, as the other nodes see it.</summary>
     Address SelfAddress { get; }
 
-    /// <summary>The configured seed nodes, which may include this one.</summary>
+    /// <summary>The configured seed nodes, which may include this node.</summary>
     IReadOnlyList<Address> Seeds { get; }
 
-    /// <summary>The present members, this node included, in the same order at each call.</summary>
+    /// <summary>The current cluster members, this node included, in the same order at each call.</summary>
     IEnumerable<ClusterMember> Members { get; }
 
-    /// <summary>
-    /// Sends the actor a <see cref="ClusterMember"/> for each present member, and another one whenever a member's status changes. Disposing the result ends
-    /// that.
-    /// </summary>
+    /// <summary>Sends the subscriber a <see cref="ClusterMember"/> for each current member, and another whenever a member's status changes. Disposing the result ends the subscription.</summary>
     IDisposable Subscribe(IActorRef subscriber);
 
     /// <summary>The actor <c>/user/NAME</c> of a node. Messages to it may be lost.</summary>
-    /// <param name="address">The node. <see cref="SelfAddress"/> and an address with local scope mean this one.</param>
-    /// <param name="actorName">The actor's name.</param>
+    /// <param name="address">The target node's address. <see cref="SelfAddress"/> and an address with local scope mean the local node.</param>
+    /// <param name="actorName">The target actor's name below <c>/user</c>.</param>
     ICanTell At(Address address, string actorName);
 
     /// <summary>The reply target for a message's sender. Replies stay in order with other messages to its node.</summary>
@@ -31,8 +28,8 @@ internal interface IMembership
 }
 
 /// <summary>A member of the cluster. As a message, it reports the member's current status.</summary>
-/// <param name="Address">Its address.</param>
+/// <param name="Address">The member's Akka address.</param>
 /// <param name="Uid">Distinguishes the actor systems that have had this address.</param>
-/// <param name="Roles">Its <see cref="RoleNames"/>, in ordinal order.</param>
-/// <param name="Status">Its status.</param>
+/// <param name="Roles">The member's <see cref="RoleNames"/>, in ordinal order.</param>
+/// <param name="Status">The member's status in the cluster.</param>
 internal sealed record ClusterMember(Address Address, long Uid, IReadOnlyList<string> Roles, ClusterMemberStatus Status);

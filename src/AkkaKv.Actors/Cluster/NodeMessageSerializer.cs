@@ -43,7 +43,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     /// <summary>Maximum length of a sentinel's view in bytes. A sentinel with a hundred masters needs a twentieth of it.</summary>
     private const int ViewLengthMax = 4 * 1024 * 1024;
 
-    /// <summary>The most roles an announcement may carry.</summary>
+    /// <summary>The maximum number of roles in a node's announcement.</summary>
     private const int RolesMax = 16;
 
     /// <inheritdoc/>
@@ -425,7 +425,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             share with { Weights = HasMore(reader) ? new LoadWeights(reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble()) : null }, version);
     }
 
-    /// <summary>A view of many masters exceeds the remoting frame size, and is repetitive enough to compress well.</summary>
+    /// <summary>Compresses a sentinel's view: with many masters it exceeds the remoting frame size, and is repetitive enough to compress well.</summary>
     private static void WriteCompressed(BinaryWriter writer, byte[] bytes)
     {
         writer.Write(bytes.Length);

@@ -14,19 +14,19 @@ namespace AkkaKv.Actors.Cluster;
 /// <c>/user/seeds</c>: detects that this node was removed from its cluster, or that the cluster has split in two. Akka repairs neither. The node asks seed
 /// nodes and sentinels whether it is a member in their view; they answer only if it is not.
 /// </summary>
-/// <remarks>Where the <see cref="RejoinPolicy"/> says so the node downs itself, and <see cref="LifeCycle.RejoinLoop"/> joins again.</remarks>
+/// <remarks>If the <see cref="RejoinPolicy"/> decides that the node must rejoin, the node downs itself, and <see cref="LifeCycle.RejoinLoop"/> joins the cluster again.</remarks>
 internal sealed class SeedWatch : HandlerActor, IWithTimers
 {
-    /// <summary>Answers from a second cluster before an error is logged. The other node should have joined this cluster by then.</summary>
+    /// <summary>How many answers from a node of a second cluster are tolerated before an error is logged. That node should have joined this cluster by then.</summary>
     private const int AnswersBeforeError = 20;
 
-    /// <summary>Rounds without an answer after which a node's earlier answers are forgotten.</summary>
+    /// <summary>The number of membership query rounds without an answer after which a node's earlier answers are forgotten.</summary>
     private const int SilentRoundsMax = 3;
 
     /// <summary>Rounds for which a sentinel that has left the membership is still queried. A seed node is always queried.</summary>
     private const int FormerSentinelRounds = 3_600;
 
-    /// <summary>Rounds for which another node must keep refusing this one before it rejoins.</summary>
+    /// <summary>For how many query rounds another node must keep refusing this node before this node rejoins the cluster.</summary>
     private const int RefusedRoundsMin = 5;
 
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
@@ -44,15 +44,15 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     private bool _isNotingFailing;
     private long _round;
 
-    /// <summary>Creates the actor.</summary>
+    /// <summary>Creates the actor that detects this node's removal from the cluster, or a split cluster.</summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="formerMembers">The file in which a seed node records the other members.</param>
-    /// <param name="memory">Gets the nodes through which to join again.</param>
+    /// <param name="memory">Receives the addresses of the nodes through which to rejoin the cluster.</param>
     public SeedWatch(NodeSettings settings, FormerMembers? formerMembers, RejoinState memory)
     {
         (_formerMembers, _memory) = (formerMembers, memory);
 
-        // Akka's list has the configured seeds first, then former members.
+        // Akka's seed node list has the configured seeds first, then former members.
         _seeds = [.. _cluster.Settings.SeedNodes.Take(settings.Cluster.Seeds.Count)];
         Receive<Ask>(_ => OnAsk());
         Receive<MembershipRequest>(OnMembershipAsked);

@@ -7,7 +7,7 @@ namespace AkkaKv.Actors.Composition;
 /// <summary>Adapts Akka's actors, logs and actor systems to the interfaces that the cores use.</summary>
 internal static class ActorAdapters
 {
-    /// <summary>The machine of an actor system: the one given to <see cref="RunOn"/>, or else the real one.</summary>
+    /// <summary>The clock, disk and network of an actor system: the machine given to <see cref="RunOn"/>, or else the real machine.</summary>
     public static Machine GetMachine(this ActorSystem system) => system.TryGetExtension<MachineExtension>(out var extension) ? extension.Machine : Machine.Real;
 
     /// <inheritdoc cref="GetMachine(ActorSystem)"/>
@@ -16,9 +16,9 @@ internal static class ActorAdapters
     /// <summary>Sets the machine of a new actor system, before any of our actors is started in it.</summary>
     public static void RunOn(this ActorSystem system, Machine machine) => system.RegisterExtension(new MachineExtensionId(machine));
 
-    /// <summary>A mailbox whose messages go to this actor.</summary>
-    /// <param name="actor">The receiver.</param>
-    /// <param name="sender">The sender of all messages; null: none.</param>
+    /// <summary>Wraps an actor as a mailbox that forwards all messages to the actor.</summary>
+    /// <param name="actor">The actor that receives the mailbox's messages.</param>
+    /// <param name="sender">The actor named as the sender of the mailbox's messages; null for no sender.</param>
     public static IMailbox AsMailbox(this ICanTell actor, IActorRef? sender = null) => new ActorMailbox(actor, sender);
 
     /// <summary>Wraps an Akka log for use by a core.</summary>

@@ -8,8 +8,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.Composition;
 
 /// <summary>Presents the <see cref="IMembership"/> to the cores of one actor.</summary>
-/// <param name="context">The actor.</param>
-/// <param name="sender">The sender of all messages; null: none.</param>
+/// <param name="context">The context of the actor that uses the cluster links.</param>
+/// <param name="sender">The actor named as the sender of messages to other nodes; null for no sender.</param>
 internal sealed class ActorClusterLinks(IActorContext context, IActorRef? sender) : IClusterLinks
 {
     private readonly IMembership _membership = context.GetMembership();
@@ -28,7 +28,7 @@ internal sealed class ActorClusterLinks(IActorContext context, IActorRef? sender
     /// <inheritdoc/>
     public IMailbox At(HostPort node, string actorName) => _membership.At(AddressOf(node), actorName).AsMailbox(sender);
 
-    /// <summary>The reverse of <see cref="NodeAddresses.ToHostPort"/>.</summary>
+    /// <summary>Converts a node's host and cluster port to its Akka address; the reverse of <see cref="NodeAddresses.ToHostPort"/>.</summary>
     public Address AddressOf(HostPort node) =>
         node.Host.Length == 0 ? _local : new Address(_membership.SelfAddress.Protocol, _local.System, node.Host, node.Port);
 }
@@ -36,7 +36,7 @@ internal sealed class ActorClusterLinks(IActorContext context, IActorRef? sender
 /// <summary>Translates Akka's addresses. All nodes of a cluster have the same protocol and system name.</summary>
 internal static class NodeAddresses
 {
-    /// <summary>The cluster port. A local address has an empty host.</summary>
+    /// <summary>Converts an Akka address to the node's host and cluster port. A local address has an empty host.</summary>
     public static HostPort ToHostPort(this Address address) => new(address.Host ?? "", address.Port ?? 0);
 
     /// <summary>The node on which an actor runs.</summary>

@@ -11,14 +11,14 @@ internal sealed class ActorRequests(ActorSystem system, SerialQueue queue)
     /// <summary>Opening a port is fast, but waiting for a processor can take long when many nodes start at once.</summary>
     private static readonly TimeSpan ListenTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>Sends a request. No answer comes if the actor is gone.</summary>
+    /// <summary>Sends a request to an actor, and passes the answer to a callback. No answer comes if the actor has stopped.</summary>
     public void Send<TAnswer>(IActorRef actor, object request, Action<TAnswer> answered) =>
         actor.Tell(request, new ReplyRef(system, answer => queue.Post(() => answered((TAnswer)answer))));
 
     /// <summary>Asks an actor to open its port.</summary>
-    /// <param name="actor">The actor.</param>
-    /// <param name="section">The path of its settings, for the error message.</param>
-    /// <param name="listening">Receives the address at which it listens.</param>
+    /// <param name="actor">The actor that is to open its port.</param>
+    /// <param name="section">The configuration path of the port's settings, for the error message.</param>
+    /// <param name="listening">Receives the address at which the actor listens.</param>
     /// <param name="failed">Called if the port cannot be opened, or if <paramref name="listening"/> throws.</param>
     public void OpenPort(IActorRef actor, string section, Action<IPEndPoint?> listening, Action<Exception> failed)
     {

@@ -24,14 +24,14 @@ internal static class ActorSystemConfiguration
         ConfigurationFactory.FromResource("AkkaKv.Actors.Composition.actor-system.conf", typeof(ActorSystemConfiguration).Assembly);
 
     /// <summary>The configuration of the local actor system, which has no remoting.</summary>
-    /// <param name="settings">The settings.</param>
-    /// <param name="akka">The user's own settings of Akka.</param>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="akka">The Akka configuration supplied by the user.</param>
     public static Config Local(NodeSettings settings, Config akka) =>
         ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(akka).WithFallback(DefaultsOf(settings));
 
     /// <summary>The configuration of the actor system that joins the cluster.</summary>
-    /// <param name="settings">The settings.</param>
-    /// <param name="akka">The user's own settings of Akka.</param>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="akka">The Akka configuration supplied by the user.</param>
     /// <param name="contacts">Nodes to contact in addition to the seed nodes.</param>
     public static Config Clustered(NodeSettings settings, Config akka, IEnumerable<HostPort> contacts)
     {
@@ -49,13 +49,13 @@ internal static class ActorSystemConfiguration
                 $"akka.cluster.seed-nodes = "
                     + $"[{string.Join(", ", cluster.Seeds.Concat(contacts.Where(contact => contact != cluster.Reachable)).Distinct()
                         .Select(seed => Quote($"{(cluster.Tls ? "akka.ssl.tcp" : "akka.tcp")}://{cluster.Name}@{seed}")))}]");
-        // The first seed node starts its own cluster if no seed answers within this timeout. The others only retry, so theirs can be short.
+        // The first seed node starts its own cluster if no seed answers within the seed timeout. Other nodes only retry, so their timeout can be short.
         if (cluster.Seeds is [var first, ..] && first != cluster.Reachable)
         {
             text.AppendLine("akka.cluster.seed-node-timeout = 500ms");
         }
 
-        // There may be hundreds of such nodes. Akka.Cluster gossips faster by itself while a change spreads, and sentinels always use the fast rate.
+        // Nodes that are not sentinels gossip more slowly, because a sharded cluster may have hundreds. Akka.Cluster gossips faster by itself while a change spreads.
         if (settings.HasShards && !settings.Has(RoleSet.Sentinel))
         {
             text.AppendLine("akka.cluster.gossip-interval = 1s");

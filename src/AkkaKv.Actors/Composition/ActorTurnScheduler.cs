@@ -19,7 +19,7 @@ internal sealed class ActorTurnScheduler(IActorRef self, ITimerScheduler timers)
     /// <inheritdoc/>
     public void CancelTimer(string name) => timers.Cancel(name);
 
-    /// <summary>The mailbox survives a restart of the actor, but the cores from before it must not act any more.</summary>
+    /// <summary>Runs scheduled work, unless it was scheduled before the actor restarted: the mailbox survives a restart, but the old cores must not act any more.</summary>
     public void Run(Work work)
     {
         if (work.Owner == this)
@@ -28,6 +28,6 @@ internal sealed class ActorTurnScheduler(IActorRef self, ITimerScheduler timers)
         }
     }
 
-    /// <summary>Work that is due.</summary>
+    /// <summary>The message by which an actor is asked to run a scheduled action.</summary>
     internal sealed record Work(ActorTurnScheduler Owner, Action Action);
 }

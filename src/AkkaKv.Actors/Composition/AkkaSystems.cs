@@ -16,7 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace AkkaKv.Actors.Composition;
 
 /// <summary>The actor systems of a real node, with threads, Akka.Remote and Akka.Cluster.</summary>
-/// <param name="akka">The user's own settings of Akka, which override ours.</param>
+/// <param name="akka">The Akka configuration supplied by the user, which overrides AkkaKv's defaults.</param>
 /// <param name="loggers">Where the node's log goes.</param>
 public sealed class AkkaSystems(Config akka, ILoggerFactory loggers) : IActorSystems
 {
@@ -31,7 +31,7 @@ public sealed class AkkaSystems(Config akka, ILoggerFactory loggers) : IActorSys
         var config = ActorSystemConfiguration.Clustered(settings, akka, [.. memory.Contacts, .. FormerMembersOf(settings)?.Read() ?? []]);
         var rotating = settings.SecretFileOf("akkakv.cluster.secret") is not null || cluster.Secret.Value.Accepted.Count > 1 ? cluster.Secret : null;
 
-        // With a setup Akka looks for an app.config although it has been given its settings, which takes a tenth of the start time.
+        // When given a Setup object, Akka searches for an app.config even though it has its settings, which takes a tenth of the node's start time.
         return ForwardLog(PortErrors.OpenClusterPort(cluster, () => cluster.Tls || rotating is not null
             ? ActorSystem.Create(cluster.Name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), new NodeTransportSetup(tls, rotating)))
             : ActorSystem.Create(cluster.Name, config)));

@@ -36,8 +36,8 @@ internal sealed class ClusterActors : IClusterActorSystem
     private volatile IActorRef _sentinel = ActorRefs.Nobody;
     private IActorRef _lease = ActorRefs.Nobody;
 
-    /// <summary>Opens the cluster port and begins to join.</summary>
-    /// <exception cref="NodeStartException">The port cannot be opened.</exception>
+    /// <summary>Opens the cluster port and begins to join the cluster.</summary>
+    /// <exception cref="NodeStartException">The cluster port cannot be opened.</exception>
     public ClusterActors(NodeContext context, TlsContext tls, ActorSystem local)
     {
         (_context, _tls, _local) = (context, tls, local);
@@ -61,15 +61,15 @@ internal sealed class ClusterActors : IClusterActorSystem
 
     private ActorRequests Requests => new(_system, _context.Queue);
 
-    /// <summary>Starts the actors and keeps them running until <see cref="Stop"/>.</summary>
+    /// <summary>Starts the cluster actors and keeps them running until <see cref="Stop"/>.</summary>
     /// <param name="localActors">The local actors that the cluster actors serve.</param>
-    /// <param name="started">Receives the sentinel's address, if there is one.</param>
+    /// <param name="started">Called after the start with the sentinel's listening address, or null if the node has no sentinel.</param>
     /// <param name="failed">Called if the sentinel cannot run as configured.</param>
     public void Start(LocalActors localActors, Action<IPEndPoint?> started, Action<Exception> failed)
     {
         _localActors = localActors;
 
-        // Read here because the first lease request is sent before the node's actor has passed on the cluster id.
+        // The cluster id is read from disk here, because the first lease request is sent before the node actor has passed the id on.
         localActors.Fence?.ClusterId = new ClusterRecordFile(_context.Machine.Disk, Settings.StateDirectory).Read(Settings.Membership).ClusterId;
         StartActors(
             endPoint =>
@@ -109,7 +109,7 @@ internal sealed class ClusterActors : IClusterActorSystem
 
     void IClusterActorSystem.Terminate(Action terminated) => _context.Systems.Terminate(_system, () => _context.Queue.Post(terminated));
 
-    /// <summary>The request is lost with its actor if the node rejoins meanwhile, so each new actor gets it again.</summary>
+    /// <summary>The request to leave the cluster is lost with the node actor if the node rejoins meanwhile, so it is sent again to each new node actor.</summary>
     private void SendLeaveRequest()
     {
         if (_leaving is not var (request, answered))

@@ -16,7 +16,7 @@ public interface IActorSystems
     ActorSystem CreateLocal(NodeSettings settings);
 
     /// <summary>Creates an actor system that opens the cluster port and begins to join, and connects it to the log.</summary>
-    /// <exception cref="NodeStartException">The port cannot be opened.</exception>
+    /// <exception cref="NodeStartException">The cluster port cannot be opened.</exception>
     ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinState memory);
 
     /// <summary>Starts the actors that only serve Akka.Cluster.</summary>

@@ -10,7 +10,7 @@ namespace AkkaKv.Actors.Composition;
 /// <summary>Carries the actor system's log events to the process's log.</summary>
 internal sealed class LogForwarder : HandlerActor
 {
-    /// <summary>Creates the actor. The caller must subscribe it to the log events.</summary>
+    /// <summary>Creates the log forwarding actor. The caller must subscribe the actor to the log events.</summary>
     public LogForwarder(ILoggerFactory loggers) => Receive<LogEvent>(e => Forward(loggers, e));
 
     private static void Forward(ILoggerFactory loggers, LogEvent e)

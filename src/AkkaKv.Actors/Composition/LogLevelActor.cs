@@ -4,10 +4,10 @@ using Akka.Event;
 namespace AkkaKv.Actors.Composition;
 
 /// <summary><c>/user/log-level</c>: passes the level of <c>CONFIG SET loglevel</c> on to the node's other actor system.</summary>
-/// <param name="changed">Sets the level in the other actor system.</param>
+/// <param name="changed">Sets the log level in the node's other actor system.</param>
 internal sealed class LogLevelActor(Action<LogLevel> changed) : UntypedActor
 {
-    /// <summary>The actor's props.</summary>
+    /// <summary>The Akka props that create a <see cref="LogLevelActor"/>.</summary>
     public static Props Props(Action<LogLevel> changed) => Akka.Actor.Props.Create(() => new LogLevelActor(changed));
 
     /// <inheritdoc/>

@@ -46,13 +46,13 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     /// <summary>Reloads the secrets that come from files, once the actors have started.</summary>
     public SecretReloader? Secrets { get; private set; }
 
-    /// <summary>The keyspace, if the node has one.</summary>
+    /// <summary>The keyspace actor, if the node has the data role.</summary>
     public IActorRef Keyspace { get; private set; } = ActorRefs.Nobody;
 
-    /// <summary>The router, if the node has one.</summary>
+    /// <summary>The router actor, if the node has the router role.</summary>
     public IActorRef Router { get; private set; } = ActorRefs.Nobody;
 
-    /// <summary>The current sentinel, if the node has one.</summary>
+    /// <summary>The current sentinel actor, if the node has the sentinel role.</summary>
     public IActorRef Sentinel => _cluster?.Sentinel ?? _sentinel;
 
     /// <summary>The current node actor, if the node is in a cluster.</summary>
@@ -238,7 +238,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         }
         catch (TlsFailure) when (_settings is { ConfigFile: not null, UsesTls: false })
         {
-            // Redis reads its certificates only when it needs them, so old lines that name missing files do no harm.
+            // Redis reads its certificates only when it needs them, so unused TLS settings that name missing files must not fail the start.
             return new TlsContext(new TlsSettings());
         }
         catch (TlsFailure failure)

@@ -19,7 +19,7 @@ public sealed class NodeHost : INodeListener
     /// <summary>Creates a node that has not started yet.</summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="loggers">Where the node's log goes.</param>
-    /// <param name="akka">The user's own settings of Akka, which override ours.</param>
+    /// <param name="akka">The Akka configuration supplied by the user, which overrides AkkaKv's defaults.</param>
     public NodeHost(NodeSettings settings, ILoggerFactory loggers, Config? akka = null)
     {
         _node = new RunningNode(settings, Machine.Real, new AkkaSystems(akka ?? Config.Empty, loggers), this);
@@ -36,7 +36,7 @@ public sealed class NodeHost : INodeListener
     public NodeQueries Queries { get; }
 
     /// <summary>Starts the node. Completes when its ports are open and its data are loaded, or when it has been stopped before that.</summary>
-    /// <exception cref="NodeStartException">It cannot run as configured. Nothing is left running.</exception>
+    /// <exception cref="NodeStartException">The node cannot run as configured. Nothing is left running.</exception>
     public Task StartAsync()
     {
         _node.Start();

@@ -11,8 +11,8 @@ namespace AkkaKv.Actors.Composition;
 internal static class PortErrors
 {
     /// <summary>Turns an actor's failure to listen into a <see cref="NodeStartException"/>. A defect is returned as it is.</summary>
-    /// <param name="error">The failure.</param>
-    /// <param name="section">The path of the actor's settings.</param>
+    /// <param name="error">The exception from the attempt to open the port.</param>
+    /// <param name="section">The configuration path of the listening actor's settings.</param>
     public static Exception NameSetting(Exception error, string section)
     {
         if (Find<PortException>(error) is { } port)
@@ -25,7 +25,7 @@ internal static class PortErrors
     }
 
     /// <summary>Creates the actor system that opens the cluster port.</summary>
-    /// <exception cref="NodeStartException">The port cannot be opened.</exception>
+    /// <exception cref="NodeStartException">The cluster port cannot be opened.</exception>
     public static ActorSystem OpenClusterPort(ClusterSettings cluster, Func<ActorSystem> create)
     {
         try

@@ -4,7 +4,7 @@ namespace AkkaKv.Actors.Composition;
 
 /// <summary>The sender of a request that does not come from an actor. Unlike <c>Ask</c> it needs no task, so the simulator can run it.</summary>
 /// <param name="system">The actor system of the actor that is asked.</param>
-/// <param name="answered">Receives the answer, on the thread of that actor.</param>
+/// <param name="answered">Receives the answer, on the thread of the answering actor.</param>
 internal sealed class ReplyRef(ActorSystem system, Action<object> answered) : MinimalActorRef
 {
     /// <inheritdoc/>

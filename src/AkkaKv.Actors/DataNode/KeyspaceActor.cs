@@ -25,11 +25,11 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
     private readonly Action<ClusterMembership> _joined;
     private readonly DataNodeCore _node;
 
-    /// <summary>Creates the owner of an empty keyspace.</summary>
+    /// <summary>Creates the keyspace actor with an empty keyspace.</summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="traffic">Counts the bytes on the node's sockets.</param>
     /// <param name="setup">The objects shared with the node's other actors.</param>
-    /// <param name="shutdown">Ends the node: SHUTDOWN.</param>
+    /// <param name="shutdown">Stops the node; called for the SHUTDOWN command.</param>
     /// <param name="joined">Restarts the node as a member of a cluster that was put together by hand.</param>
     public KeyspaceActor(NodeSettings settings, TrafficCounters traffic, DataNodeSetup setup, Action shutdown, Action<ClusterMembership> joined)
     {
@@ -55,7 +55,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
 
     IMailbox IDataNodeHost.Sender => Sender.AsMailbox(Self);
 
-    /// <summary>The actor's props; see the constructor and <see cref="DataNodeSetup"/>. Use them with the inline dispatcher.</summary>
+    /// <summary>The Akka props that create the keyspace actor, for use with the inline dispatcher. See the constructor and <see cref="DataNodeSetup"/>.</summary>
     public static Props Props(
         NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, BusyScriptResponder desk, WriteFence? fence, Action shutdown,
         Action<ClusterMembership> joined)
@@ -68,7 +68,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
 
     void IDataNodeHost.SetLogLevel(LogThreshold level)
     {
-        // The level is the event stream's, so that a line below it is not even formatted.
+        // The log level is set on Akka's event stream, so that log lines below the level are not even formatted.
         Context.System.EventStream.SetLogLevel(level switch
         {
             < LogThreshold.Info => LogLevel.DebugLevel,

@@ -19,7 +19,7 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// <summary>How long a borrowed thread processes further messages before it hands the rest to the thread pool.</summary>
     private static readonly TimeSpan BorrowedMax = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>One per dispatcher: a remoting mailbox must not wait in a thread's queue behind a long keyspace command.</summary>
+    /// <summary>Each dispatcher has its own per-thread queue of mailboxes: a remoting mailbox must not wait behind a long keyspace command.</summary>
     private readonly ThreadLocal<Trampoline> _trampoline = new(() => new Trampoline());
 
     /// <summary>This dispatcher's actors always finish quickly, so they may run on threads that are otherwise never borrowed.</summary>
@@ -27,7 +27,7 @@ public sealed class InlineDispatcher : MessageDispatcher
 
     public InlineDispatcher(MessageDispatcherConfigurator configurator) : base(configurator)
     {
-        // Check after each message whether the thread may continue.
+        // The dispatcher checks after each message whether it may keep using the sender's thread.
         Throughput = 1;
         _neverWaits = configurator.Config.GetBoolean("never-waits");
     }
@@ -54,7 +54,7 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// <inheritdoc/>
     protected override void Shutdown()
     {
-        // Owns no threads.
+        // The dispatcher owns no threads, so there is nothing to shut down.
     }
 
     internal sealed class Trampoline

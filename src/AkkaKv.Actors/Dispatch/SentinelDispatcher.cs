@@ -17,7 +17,7 @@ internal sealed class SentinelDispatcher : MessageDispatcher
     private readonly Lock _gate = new();
     private volatile bool _mayWait = true;
 
-    /// <summary>The thread is chosen again for each message. Without the deadline, a mailbox runs one message more than the throughput.</summary>
+    /// <summary>Creates a dispatcher that chooses the thread again for each message. The deadline is needed because Akka otherwise runs one message more than the throughput setting.</summary>
     public SentinelDispatcher(MessageDispatcherConfigurator configurator) : base(configurator) => (Throughput, ThroughputDeadlineTime) = (1, 1);
 
     /// <inheritdoc/>
@@ -69,7 +69,7 @@ internal sealed class SentinelDispatcher : MessageDispatcher
     /// <inheritdoc/>
     protected override void Shutdown()
     {
-        // Owns no threads.
+        // The dispatcher owns no threads, so there is nothing to shut down.
     }
 }
 

@@ -16,16 +16,13 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 {
     private static readonly long Beat = TimeSpan.FromMilliseconds(50).Ticks;
 
-    /// <summary>
-    /// The cores count whole milliseconds, so their timers fall due up to this long after a beat. The scheduler delays its beat by the same time, so that all
-    /// fire in one wake-up.
-    /// </summary>
+    /// <summary>Timers count whole milliseconds, so they fall due up to this long after the scheduler's 50 ms beat. The scheduler delays its beat by the same time, so that all timers fire in one wake-up.</summary>
     private static readonly long Lag = TimeSpan.FromMilliseconds(1.25).Ticks;
 
     /// <summary>A timer for which <see cref="IsIdle"/> is true still fires once per this interval.</summary>
     private static readonly long IdleInterval = TimeSpan.FromSeconds(4).Ticks;
 
-    /// <summary>Batched heartbeats are flushed after this many entries, even if more are due.</summary>
+    /// <summary>Batched heartbeats are flushed after this many scheduler entries have run, even if more entries are due.</summary>
     private const int BatchLengthMax = 128;
 
     private readonly PriorityQueue<Entry, long> _entries = new();
@@ -121,13 +118,10 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    /// <summary>The processes of one machine share its clock and therefore the beat: a node's timers fire when the sentinels' PINGs wake it anyway.</summary>
+    /// <summary>Rounds a due time up to the scheduler's next beat. Processes on one machine share the clock and therefore the beat, so a node's timers fire when the sentinels' PINGs wake it anyway.</summary>
     private static long OnBeat(long dueTicks, long beat) => (((dueTicks - Lag + beat - 1) / beat) * beat) + Lag;
 
-    /// <summary>
-    /// Counts from the previous due time, so the rate does not drift. A timer that fires once or several times a second is aligned with the others like it, by
-    /// making one interval up to 50 % longer or shorter.
-    /// </summary>
+    /// <summary>Computes a periodic timer's next due time from the previous one, so the rate does not drift. A timer that fires once or several times a second is aligned with similar timers, by making one interval up to 50 % longer or shorter.</summary>
     private static long NextDue(long dueTicks, long interval) => interval > 0 && interval % Beat == 0 && TimeSpan.TicksPerSecond % interval == 0
         ? OnBeat(Math.Max(dueTicks + (interval / 2), Monotonic().Ticks), interval)
         : Math.Max(dueTicks + interval, Monotonic().Ticks);
@@ -151,7 +145,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 
     private void Run()
     {
-        // All timers depend on this thread, so only actors that never block run on it.
+        // All timers depend on the scheduler's thread, so only actors that never block run on it.
         InlineDispatcher.ExcludeThisThread();
         while (TakeDue(waits: true) is { } first)
         {
@@ -164,7 +158,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    /// <summary>Null if the scheduler has stopped, or nothing is due and the caller does not wait.</summary>
+    /// <summary>Takes the next due timer entry. Returns null if the scheduler has stopped, or if nothing is due and the caller does not wait.</summary>
     private Entry? TakeDue(bool waits)
     {
         lock (_lock)

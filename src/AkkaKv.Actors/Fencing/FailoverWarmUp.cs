@@ -13,7 +13,7 @@ internal static class FailoverWarmUp
 {
     private const string Name = "rehearsal";
 
-    /// <summary>To be called once, on a worker.</summary>
+    /// <summary>Warms up the failover code. Call it once, on a worker thread.</summary>
     public static void Run(NodeSettings settings)
     {
         if (settings.Roles.HasFlag(RoleSet.Sentinel))
@@ -45,7 +45,7 @@ internal static class FailoverWarmUp
         }
         catch (SocketException)
         {
-            // Expected: the socket was never connected.
+            // The error is expected, because the socket was never connected.
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
         Receive<StartHandoverRequest>(_ => OnHandOver(Sender));
     }
 
-    /// <summary>These are messages and not scheduled work, because they must survive a restart of the actor.</summary>
+    /// <summary>The write fence's requests to the lease actor. They are messages and not scheduled work, because they must survive a restart of the actor.</summary>
     private enum FenceRequest
     {
         RoleChanged,
@@ -44,7 +44,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>The actor's props.</summary>
+    /// <summary>The Akka props that create a <see cref="LeaseActor"/>.</summary>
     public static Props Props(NodeSettings settings, WriteFence fence) =>
         Akka.Actor.Props.Create(() => new LeaseActor(settings, fence)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
 

@@ -11,10 +11,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Actors.Fencing;
 
 /// <summary>Loads the code that a replica first runs when it becomes the master, without running it.</summary>
-/// <remarks>
-/// The runtime links even precompiled code at its first call. Unprepared, that takes a new master longer than the takeover itself. A type that is missing here
-/// only costs time.
-/// </remarks>
+/// <remarks>The runtime links even precompiled code at its first call. Without preloading, linking takes a new master longer than the takeover itself. A type missing from the preload list only costs time.</remarks>
 internal static class TakeoverPreloader
 {
     private const BindingFlags Declared = BindingFlags.DeclaredOnly | BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public
@@ -30,7 +27,7 @@ internal static class TakeoverPreloader
         typeof(OutgoingReplicationStream), typeof(ClientConnection), typeof(HeldReplies), typeof(RequestRound),
     ];
 
-    /// <summary>By name, because they are internal to their assembly.</summary>
+    /// <summary>The command types to preload, listed by name because they are internal to their assembly.</summary>
     private static readonly string[] CommandTypes =
     [
         "Handlers.Transactions.TransactionCommands", "Handlers.Server.ReplicationCommands", "Handlers.Connection.ClientKillCommand",
@@ -39,7 +36,7 @@ internal static class TakeoverPreloader
         "Execution.CommandRunner", "Execution.Propagation", "Execution.BlockedSessions", "Execution.ShardSettings", "Scripts.SharedScripts", "Host.HostEvents",
     ];
 
-    /// <summary>Returns whether all types were found.</summary>
+    /// <summary>Preloads the code that a new master runs first. Returns whether all listed types were found.</summary>
     public static bool Load()
     {
         var commandTypes = CommandTypes.Select(name => typeof(CommandEngine).Assembly.GetType($"AkkaKv.Commands.{name}")).OfType<Type>().ToList();

@@ -18,10 +18,10 @@ public sealed class GatewayActor : HandlerActor
     private readonly ClientPorts _ports;
 
     /// <summary>Creates a gateway that opens its ports when it receives <see cref="Listen"/>.</summary>
-    /// <param name="settings">Where it listens.</param>
+    /// <param name="settings">The addresses and ports on which the gateway listens.</param>
     /// <param name="inForce">The live settings that say which clients are accepted, and how many. CONFIG SET changes them on the keyspace's turn.</param>
-    /// <param name="tls">The certificates of its ports.</param>
-    /// <param name="keyspace">Takes the requests.</param>
+    /// <param name="tls">The TLS certificates of the gateway's ports.</param>
+    /// <param name="keyspace">The keyspace actor, which executes the clients' requests.</param>
     /// <param name="traffic">Counts the bytes on the sockets.</param>
     /// <param name="desk">Answers clients while a long script runs.</param>
     public GatewayActor(GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyScriptResponder desk)
@@ -39,7 +39,7 @@ public sealed class GatewayActor : HandlerActor
     /// <inheritdoc/>
     private protected override bool SurvivesExceptions => true;
 
-    /// <summary>The actor's props; see the constructor.</summary>
+    /// <summary>The Akka props that create a <see cref="GatewayActor"/>; see its constructor.</summary>
     public static Props Props(
         GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyScriptResponder desk) =>
         Akka.Actor.Props.Create(() => new GatewayActor(settings, inForce, tls, keyspace, traffic, desk));

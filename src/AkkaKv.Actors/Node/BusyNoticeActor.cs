@@ -17,7 +17,7 @@ namespace AkkaKv.Actors.Node;
 /// </summary>
 internal sealed class BusyNoticeActor : HandlerActor
 {
-    /// <summary>Shorter stalls are not reported: they end before a sentinel notices them.</summary>
+    /// <summary>Stalls shorter than this many milliseconds are not reported to the sentinels: they end before a sentinel notices them.</summary>
     private const long ReportThresholdMs = 100;
 
     private readonly Machine _machine = Context.GetMachine();
@@ -38,7 +38,7 @@ internal sealed class BusyNoticeActor : HandlerActor
         Receive<KeyspaceBusyNotice>(_sentinels.TellAll);
     }
 
-    /// <summary>The actor's props.</summary>
+    /// <summary>The Akka props that create a <see cref="BusyNoticeActor"/>.</summary>
     public static Props Props(NodeSettings settings, IActorRef keyspace) => Akka.Actor.Props.Create(() => new BusyNoticeActor(settings, keyspace));
 
     /// <inheritdoc/>
@@ -55,7 +55,7 @@ internal sealed class BusyNoticeActor : HandlerActor
         _subscription?.Dispose();
     }
 
-    /// <summary>Runs on the scheduler's thread, so no other thread is woken while the node is responsive.</summary>
+    /// <summary>Checks whether the node is stalled. Runs on the scheduler's thread, so no other thread is woken while the node is responsive.</summary>
     private void CheckStall(long lateMs)
     {
         if (_isStopped)
@@ -65,7 +65,7 @@ internal sealed class BusyNoticeActor : HandlerActor
 
         var forMs = Math.Max(_probe.Check(_machine.Clock.MonotonicMs, lateMs), _machine.Network.LongestStallMs);
 
-        // A stall that starts after this check cannot reach the reporting threshold any sooner.
+        // An idle node is checked less often: a new stall needs the whole reporting threshold before it must be reported.
         ScheduleCheck(forMs == 0 && _probe.IsIdle ? Math.Max(_intervalMs, ReportThresholdMs) : _intervalMs);
         if (forMs >= ReportThresholdMs)
         {

@@ -19,7 +19,7 @@ namespace AkkaKv.Actors.Node;
 /// <c>/user/node</c>: routes messages between this node's actors and the other nodes. Messages from local actors are sent out; messages from other nodes are
 /// delivered locally and never forwarded.
 /// </summary>
-/// <remarks>No failover waits for this actor: membership finds the peers, and sentinels then talk to each other and to the data nodes directly.</remarks>
+/// <remarks>No failover waits for the node actor: membership finds the peers, and sentinels then talk to each other and to the data nodes directly.</remarks>
 public sealed class NodeActor : HandlerActor, IWithTimers
 {
     private readonly ILog _log = Context.GetActorLog().AsLog();
@@ -41,11 +41,11 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private readonly PublishRelay _published;
     private IDisposable? _subscription;
 
-    /// <summary>A role that the node does not have is <see cref="ActorRefs.Nobody"/>.</summary>
-    /// <param name="self">This node's announcement.</param>
-    /// <param name="keyspace">Is notified of the current master.</param>
-    /// <param name="sentinel">Is notified of nodes and their states.</param>
-    /// <param name="router">Is notified of the masters to forward to.</param>
+    /// <summary>Creates the node actor. Pass <see cref="ActorRefs.Nobody"/> for the actor of a role that the node does not have.</summary>
+    /// <param name="self">The announcement by which this node describes itself to the other nodes.</param>
+    /// <param name="keyspace">The keyspace actor, which is notified of the current master.</param>
+    /// <param name="sentinel">The sentinel actor, which is notified of nodes and their states.</param>
+    /// <param name="router">The router actor, which is notified of the masters to forward to.</param>
     /// <param name="settings">The node's settings, which locate its cluster record; null: no record is kept.</param>
     /// <param name="rejoin">The state kept from before the node rejoined.</param>
     public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings, RejoinState rejoin)
@@ -62,7 +62,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _topology = new TopologyUpdater(self, local, _memory, rejoin, _settings, machine.Network, new ForgottenFailoverDetector(CountSentinels, machine.Clock));
         _addresses = new AddressPrefetch(self, local, _members, rejoin, machine);
 
-        // Every actor answers Identify, also those of earlier versions.
+        // Akka's Identify serves as the acknowledgement request, because every actor answers it, also on nodes of earlier versions.
         _published = new PublishRelay(_links, _members, _messenger, position => new Identify(position), WarnOfDrops);
         if (_memory is not null)
         {
@@ -96,12 +96,12 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     private bool IsFromThisNode => Sender.Path.Address.HasLocalScope;
 
-    /// <summary>The actor's props; see the constructor.</summary>
+    /// <summary>The Akka props that create a <see cref="NodeActor"/>; see its constructor.</summary>
     /// <exception cref="NodeStartException">The node's cluster record cannot be read.</exception>
     public static Props Props(Machine machine, NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null,
         RejoinState? rejoin = null)
     {
-        // Read here so that a damaged file fails the node's start, and not only the actor.
+        // The cluster record is read here so that a damaged file fails the node's start, and not only the actor.
         if (ClusterRecordKeeper.IsKeptBy(settings))
         {
             _ = new ClusterRecordFile(machine.Disk, settings.StateDirectory).Read(settings.Membership);
@@ -109,8 +109,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
         var props = Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinState()));
 
-        // A sentinel gets a message from every node every second, and forwards it without a thread hop. Not with a keyspace, which would occupy the socket's
-        // thread with client requests.
+        // A sentinel gets a message from every node every second, so its node actor runs on the socket's thread. A node with a keyspace does not, because client requests would occupy that thread.
         return keyspace.IsNobody() && !sentinel.IsNobody() ? props.WithDispatcher(ActorSystemConfiguration.SentinelDispatcher) : props;
     }
 
@@ -212,7 +211,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _messenger.TellRole(RoleNames.Data, told);
     }
 
-    /// <summary>Each attempt goes to one sentinel, because several would compete for the proposal.</summary>
+    /// <summary>Sends each attempt to change the slot map to a single sentinel, because several would make competing proposals.</summary>
     private void OnSlotChangeAsked(SlotChangeRequest asked)
     {
         if (!IsFromThisNode)
@@ -248,7 +247,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
     }
 
-    /// <summary>Sent to all nodes of the shard; each knows whether it is the master.</summary>
+    /// <summary>Sends a rebalance request to all nodes of the shard; each node knows whether it is the master.</summary>
     private void OnShareAsked(RebalanceRequest asked)
     {
         _keyspace.Tell(asked, Sender);

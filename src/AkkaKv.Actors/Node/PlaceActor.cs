@@ -42,11 +42,11 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>The actor's props.</summary>
+    /// <summary>The Akka props that create the actor that handles the node's shard assignment.</summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="shards">The settings for automatically assigned shards.</param>
     /// <param name="keyspace">The node's keyspace.</param>
-    /// <param name="changed">Restarts the node with its new assignment.</param>
+    /// <param name="changed">Restarts the node with its new shard assignment.</param>
     public static Props Props(NodeSettings settings, AutoShardSettings shards, IActorRef keyspace, Action<AssignmentChange> changed) =>
         Akka.Actor.Props.Create(() => new PlaceActor(settings, shards, keyspace, changed));
 

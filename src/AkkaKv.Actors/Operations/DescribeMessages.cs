@@ -21,7 +21,7 @@ internal sealed class DescribeMaster
 {
     public static readonly DescribeMaster Instance = new();
 
-    /// <summary>Also sends INFO to the data nodes; a later report includes their replies.</summary>
+    /// <summary>Asks for the master's report and also makes the monitor send INFO to the data nodes; a later report includes their replies.</summary>
     public static readonly DescribeMaster Refreshed = new();
 }
 

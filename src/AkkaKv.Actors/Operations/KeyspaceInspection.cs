@@ -3,12 +3,12 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Actors.Operations;
 
-/// <summary>Collects a report on the keyspace's turn. It costs as much as a client's INFO.</summary>
+/// <summary>Collects a data node's status report inside the keyspace actor. It costs as much as a client's INFO.</summary>
 internal sealed class KeyspaceInspection : IKeyspaceWork
 {
     private readonly TaskCompletionSource<DataNodeReport> _report = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>The answer.</summary>
+    /// <summary>Completes with the data node's status report.</summary>
     public Task<DataNodeReport> Report => _report.Task;
 
     /// <inheritdoc/>

@@ -19,7 +19,7 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
 
     private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The node's report. Roles that do not answer in time are left out.</summary>
+    /// <summary>Collects the node's status report. Roles that do not answer in time are left out.</summary>
     public async Task<NodeReport> InspectAsync()
     {
         var data = Answer(keyspace, InspectKeyspace);
@@ -41,9 +41,9 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
     }
 
     /// <summary>Sends a sentinel's view to the requester, if the sentinel answers.</summary>
-    /// <param name="sentinel">The sentinel.</param>
-    /// <param name="asker">The requester.</param>
-    /// <param name="byHyperion">Whether it gets the records themselves, and not their JSON.</param>
+    /// <param name="sentinel">The sentinel actor to query.</param>
+    /// <param name="asker">The actor that receives the sentinel's view.</param>
+    /// <param name="byHyperion">Whether the view is sent as Hyperion-serialised records instead of JSON.</param>
     /// <param name="credentials">The state of the certificates and secrets of the sentinel's process.</param>
     public static async Task TellViewAsync(IActorRef sentinel, IActorRef asker, bool byHyperion, CredentialOutlook credentials)
     {

@@ -50,7 +50,7 @@ public sealed class NodeQueries(RunningNode node)
         }
         catch (AskTimeoutException)
         {
-            // The node is stopping.
+            // The node is stopping, so there are no sentinel views to return.
             return [];
         }
     }

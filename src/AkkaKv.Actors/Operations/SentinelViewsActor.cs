@@ -17,7 +17,7 @@ internal sealed record SentinelViews(IReadOnlyList<SentinelOutlook> Views);
 /// <summary>Queries several sentinels in parallel, answers the requester when all have replied or the timeout expires, and stops.</summary>
 internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
 {
-    /// <summary>Without any answer the cluster counts as down, so slow sentinels get time.</summary>
+    /// <summary>How long to wait for the first sentinel's view. Without any answer the cluster counts as down, so slow sentinels get time.</summary>
     private static readonly TimeSpan FirstAnswerTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Once one sentinel has answered, a dead one must not delay the status page for long.</summary>
@@ -41,10 +41,10 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>The actor's props.</summary>
+    /// <summary>The Akka props that create a <see cref="SentinelViewsActor"/>.</summary>
     /// <param name="sentinels">The node actors of the sentinels.</param>
-    /// <param name="question">The request to send them.</param>
-    /// <param name="asker">The requester.</param>
+    /// <param name="question">The view request to send to each sentinel.</param>
+    /// <param name="asker">The actor that receives the collected sentinel views.</param>
     public static Props Props(IReadOnlyList<ICanTell> sentinels, SentinelViewRequest question, IActorRef asker) =>
         Akka.Actor.Props.Create(() => new SentinelViewsActor(sentinels, question, asker));
 

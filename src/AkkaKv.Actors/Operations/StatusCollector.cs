@@ -12,7 +12,7 @@ namespace AkkaKv.Actors.Operations;
 /// <summary>Collects the facts for a <see cref="Diagnosis"/> on request. Requests at about the same time share one collection round.</summary>
 internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusSource, IExtension
 {
-    /// <summary>How long a result is reused: long enough for a distant client to poll again, and shorter than the status page's refresh interval.</summary>
+    /// <summary>How long a collected cluster status is reused: long enough for a distant client to poll again, and shorter than the status page's refresh interval.</summary>
     private const long ReuseMs = 750;
 
     private readonly Lock _gate = new();
@@ -32,13 +32,13 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
         }
     }
 
-    /// <summary>The collector of an actor's node; null in an actor system without a node.</summary>
+    /// <summary>The status collector of an actor's node; null in an actor system without a node.</summary>
     public static StatusCollector? Of(IActorContext context) => context.System.TryGetExtension<StatusCollector>(out var collector) ? collector : null;
 
     /// <summary>Registers the collector with one of the node's actor systems, so that its actors can find it.</summary>
     public void Register(ActorSystem system) => system.RegisterExtension(new Id(this));
 
-    /// <summary>A recent status.</summary>
+    /// <summary>Returns the cluster status, reusing a recently collected one if possible.</summary>
     public async Task<ClusterStatus> GetAsync() => (await FindRound().ConfigureAwait(false)).Status;
 
     /// <inheritdoc/>
@@ -78,7 +78,7 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
             Address = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort is > 0 and var port ? port : node.EndPoint?.Port ?? 0),
         });
 
-        // Serialise here, so that no thread that serves clients has to.
+        // The status is serialised to JSON here, so that no thread that serves clients has to do it.
         return new Round(status, Section(StatusJson.Write(status)), Section(StatusJson.Write(status.Redact())), clock.MonotonicMs);
     }
 

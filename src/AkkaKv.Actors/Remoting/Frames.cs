@@ -8,7 +8,7 @@ internal static class Frames
     /// <summary>Size of the length prefix in bytes.</summary>
     public const int HeaderLength = 4;
 
-    /// <summary>Sends one frame.</summary>
+    /// <summary>Writes one length-prefixed frame to the stream.</summary>
     public static ValueTask WriteAsync(Stream stream, ReadOnlySpan<byte> frame, CancellationToken cancellation)
     {
         var bytes = new byte[HeaderLength + frame.Length];
@@ -30,7 +30,7 @@ internal static class Frames
     }
 
     /// <summary>The payload length in a frame header.</summary>
-    /// <exception cref="InvalidDataException">It is 0 or more than <paramref name="lengthMax"/>.</exception>
+    /// <exception cref="InvalidDataException">The frame's length is 0 or more than <paramref name="lengthMax"/>.</exception>
     public static int LengthOf(ReadOnlySpan<byte> header, int lengthMax)
     {
         var length = BinaryPrimitives.ReadUInt32LittleEndian(header);

@@ -16,7 +16,7 @@ internal readonly ref struct HeartbeatBatch
 
     private HeartbeatBatch(bool isOutermost) => _isOutermost = isOutermost;
 
-    /// <summary>Opens a batch on the calling thread.</summary>
+    /// <summary>Opens a heartbeat batch on the calling thread.</summary>
     public static HeartbeatBatch Open()
     {
         var batch = new HeartbeatBatch(isOutermost: !_isOpen);
@@ -24,7 +24,7 @@ internal readonly ref struct HeartbeatBatch
         return batch;
     }
 
-    /// <summary>Flushes a connection at the end of the thread's batch, or now if it has none.</summary>
+    /// <summary>Flushes a connection at the end of the thread's heartbeat batch, or now if no batch is open.</summary>
     public static void Flush(NodeAssociation connection)
     {
         if (_isOpen)
@@ -37,7 +37,7 @@ internal readonly ref struct HeartbeatBatch
         }
     }
 
-    /// <summary>Sends the buffered frames.</summary>
+    /// <summary>Ends the heartbeat batch and sends its buffered frames.</summary>
     public void Dispose()
     {
         if (!_isOutermost)

@@ -27,10 +27,10 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     /// <summary>Whether a frame is a heartbeat frame.</summary>
     public static bool IsHeartbeat(ReadOnlySpan<byte> frame) => frame[0] == 0;
 
-    /// <summary>Whether a frame can name this actor.</summary>
+    /// <summary>Whether a heartbeat frame can address the actor, which requires it to be directly below <c>/user</c>.</summary>
     public static bool CanName(ActorPath actor) => actor is { Depth: 2, Parent.Name: "user" };
 
-    /// <summary>Returns null if the sender cannot be named. The uid 0 means any actor of that name.</summary>
+    /// <summary>Encodes a message as a heartbeat frame; returns null if a frame cannot address the sender. A uid of 0 means any actor with the receiver's name.</summary>
     public byte[]? Encode(string receiver, long uid, object message, IActorRef? sender)
     {
         foreach (var route in _outbound)
@@ -97,7 +97,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
             throw new InvalidDataException("its header is malformed");
         }
 
-        // The actor may not have started yet, so its absence is not remembered.
+        // The receiving actor may not have started yet, so a failed lookup is not cached.
         var receiver = system.Guardian.GetChild([to]);
         if (receiver.IsNobody())
         {

@@ -6,12 +6,10 @@ namespace AkkaKv.Actors.Remoting;
 /// Sends messages to one other node. Heartbeat messages are written straight to Akka.Remote's connection, because its five actors and three envelopes cost
 /// several times as much as the rest of the delivery. All others go through Akka.Remote, which also opens the connections. Thread-safe.
 /// </summary>
-/// <remarks>
-/// Messages keep their order. After one has gone through Akka.Remote, all do, until the other node has answered a probe that was sent after the last of them.
-/// </remarks>
+/// <remarks>Messages keep their order: after one message has gone through Akka.Remote, all do, until the other node has answered a probe that was sent after the last of them.</remarks>
 internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 {
-    /// <summary>Not a multiple of the scheduler's beat, so that the probe is sent between two heartbeats.</summary>
+    /// <summary>The delay before probing that Akka.Remote has delivered all earlier messages. Not a multiple of the scheduler's beat, so that the probe is sent between two heartbeats.</summary>
     private static readonly TimeSpan ProbeDelay = TimeSpan.FromMilliseconds(230);
 
     private NodeAssociation? _connection;
@@ -27,7 +25,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
     /// <summary>The actor <c>/user/NAME</c> of whichever process has the node's address.</summary>
     public ICanTell At(string actorName) => new Target(this, actorName, actor: null);
 
-    /// <summary>One actor directly below the node's <c>/user</c>.</summary>
+    /// <summary>A message target for one specific actor directly below the other node's <c>/user</c>.</summary>
     public ICanTell At(IActorRef actor) => new Target(this, actor.Path.Name, actor);
 
     /// <summary>
@@ -43,7 +41,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
     /// <summary>Akka.Remote has written a message to this connection. Two nodes that connected to each other simultaneously have two connections.</summary>
     public void OnUsed(NodeAssociation connection) => Volatile.Write(ref _connection, connection);
 
-    /// <summary>A connection has ended.</summary>
+    /// <summary>Forgets a connection to the other node that has closed.</summary>
     public void OnClosed(NodeAssociation connection) => Interlocked.CompareExchange(ref _connection, null, connection);
 
     private void Send(Target target, object message, IActorRef? sender)
@@ -56,7 +54,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 
         target.ByRemoting.Tell(message, sender);
 
-        // Counted after sending, so that a probe that includes this message in its count is sent after it.
+        // The message is counted after sending, so that a probe whose count includes the message is sent after it.
         Interlocked.Increment(ref _sentByRemoting);
         if (connection is not null && !Interlocked.Exchange(ref _isAsking, true))
         {

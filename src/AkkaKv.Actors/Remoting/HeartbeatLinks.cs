@@ -10,7 +10,7 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<Address, HeartbeatLink> _links = new();
 
-    /// <summary>The links of an actor system.</summary>
+    /// <summary>The heartbeat links of an actor system.</summary>
     public static HeartbeatLinks Of(ActorSystem system) => system.WithExtension<HeartbeatLinks, Provider>();
 
     /// <summary>Whether a message is sent in heartbeat frames: the small periodic messages, and the failover messages that are interleaved with them.</summary>
@@ -18,7 +18,7 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
         message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or HandoverNotice or KeyspaceBusyNotice or ShardLoadReport
             or MembershipRequest;
 
-    /// <summary>The link to a node, by the address that its actors have.</summary>
+    /// <summary>The heartbeat link to the node with the given Akka address.</summary>
     public HeartbeatLink To(Address node) => _links.GetOrAdd(node, static (node, system) => new HeartbeatLink(system, node), system);
 
     private sealed class Provider : ExtensionIdProvider<HeartbeatLinks>

@@ -23,14 +23,14 @@ internal sealed class HyperionGuard : ITypeFilter
     /// <summary>Tag before later values of a type. The type's number follows, in order of first appearance.</summary>
     private const byte NumberedType = 254;
 
-    /// <summary>A string begins with 0 for null, with its length plus one, or with this and four bytes of length.</summary>
+    /// <summary>The first byte of a long string in Hyperion's format; four bytes of length follow. Other strings begin with their length plus one, or with 0 for null.</summary>
     private const byte LongString = 255;
 
     private const int DepthMax = 16;
 
     private readonly Dictionary<Type, Shape> _shapes;
 
-    /// <summary>Creates a guard that allows only the listed types.</summary>
+    /// <summary>Creates a guard that allows only the listed types in Hyperion messages.</summary>
     public HyperionGuard(IEnumerable<Type> listed) => _shapes = listed.Distinct().ToDictionary(type => type, type => new Shape(
         type,
         Encoding.UTF8.GetBytes(NameOf(type)),
@@ -39,7 +39,7 @@ internal sealed class HyperionGuard : ITypeFilter
         [.. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).OrderBy(field => field.Name)
             .Select(field => field.FieldType)]));
 
-    /// <summary>Whether a type is on the list.</summary>
+    /// <summary>Whether a type is allowed in Hyperion messages.</summary>
     public bool Lists(Type type) => _shapes.ContainsKey(type);
 
     /// <summary>
@@ -49,7 +49,7 @@ internal sealed class HyperionGuard : ITypeFilter
     bool ITypeFilter.IsAllowed(string typeName) => _shapes.Keys.Any(type => typeName == type.AssemblyQualifiedName || typeName == NameOf(type));
 
     /// <summary>Checks that Hyperion can safely read these bytes.</summary>
-    /// <exception cref="SerializationException">The message is refused.</exception>
+    /// <exception cref="SerializationException">The message has a type that is not allowed, or is malformed.</exception>
     public void Check(ReadOnlySpan<byte> message)
     {
         SkipObject(ref message, declared: null, seen: [], depth: 0);

@@ -9,7 +9,7 @@ namespace AkkaKv.Actors.Remoting;
 /// Not thread-safe.
 /// </remarks>
 /// <param name="now">When the connection was made.</param>
-/// <param name="patienceMs">How long to wait for a receipt.</param>
+/// <param name="patienceMs">How many milliseconds to wait for the peer's acknowledgement before the connection counts as dead.</param>
 internal sealed class LinkLiveness(long now, long patienceMs)
 {
     /// <summary>A node that has sent nothing for this long answers incoming data with a receipt. Nodes that exchange messages every second need none.</summary>
@@ -41,8 +41,8 @@ internal sealed class LinkLiveness(long now, long patienceMs)
     }
 
     /// <summary>Called when bytes have arrived. Returns true if a receipt is due, which is never before Akka.Remote's own greeting.</summary>
-    /// <param name="isReceipt">Whether the bytes are only a receipt.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="isReceipt">Whether the received bytes are only a receipt (the peer's acknowledgement of data).</param>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
     public bool OnReceived(bool isReceipt, long now)
     {
         (_heardAt, _owedSince) = (now, null);

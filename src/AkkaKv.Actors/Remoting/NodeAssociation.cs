@@ -25,7 +25,7 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>The first byte of Akka.Remote's frames that have a message, an acknowledgement, or both.</summary>
     private const byte PayloadTag = 0x0A;
 
-    /// <summary>The first byte of the acknowledgement in such a frame.</summary>
+    /// <summary>The first byte of the acknowledgement field in an Akka.Remote frame.</summary>
     private const byte AcknowledgementTag = 0x0A;
 
     private readonly Stream _stream;
@@ -48,7 +48,7 @@ internal sealed class NodeAssociation : AssociationHandle
 
     /// <param name="local">This node's address.</param>
     /// <param name="remote">The other node's address.</param>
-    /// <param name="stream">The connection; this object takes ownership.</param>
+    /// <param name="stream">The stream to the other node; the association takes ownership of it.</param>
     /// <param name="frameLengthMax">The maximum frame length.</param>
     /// <param name="patience">How long the other node may take to acknowledge data.</param>
     /// <param name="dropped">Called with the length of a frame that is too long to be sent.</param>
@@ -85,12 +85,12 @@ internal sealed class NodeAssociation : AssociationHandle
             return WriteForRemoting(payload.Span);
         }
 
-        // Akka checks the size before it adds its last envelope. False would mean "try again", and block the link permanently.
+        // Drop an oversized frame: Akka checks the size before it adds its last envelope. Returning false would mean "try again", and block the link permanently.
         _dropped(payload.Length);
         return true;
     }
 
-    /// <summary>Writes a message as a part of the thread's <see cref="HeartbeatBatch"/>. False: it was not taken.</summary>
+    /// <summary>Writes a message as a heartbeat frame in the thread's <see cref="HeartbeatBatch"/>. Returns false if the message was not written.</summary>
     public bool TryWriteHeartbeat(string receiver, long uid, object message, IActorRef? sender)
     {
         if (_heartbeats?.Encode(receiver, uid, message, sender) is not { } frame || frame.Length > _frameLengthMax || !Append(frame))
@@ -156,7 +156,7 @@ internal sealed class NodeAssociation : AssociationHandle
         _stream.Dispose();
     }
 
-    /// <summary>Closes the connection at once.</summary>
+    /// <summary>Closes the connection to the other node without sending buffered frames.</summary>
     public void Abort()
     {
         lock (_gate)
@@ -175,13 +175,13 @@ internal sealed class NodeAssociation : AssociationHandle
 
     private bool WriteForRemoting(ReadOnlySpan<byte> payload)
     {
-        // False means "try again". Akka.Remote would do so with its greeting until the handshake times out, and ignore that the connection has ended.
+        // A write to a closing connection is reported as successful. False means "try again", and Akka.Remote would retry its greeting until the handshake times out, ignoring that the connection has ended.
         if (!Append(payload))
         {
             return Volatile.Read(ref _isClosing);
         }
 
-        // The offer follows Akka.Remote's greeting, which must be the first frame.
+        // The offer to accept heartbeat frames is sent after Akka.Remote's greeting, which must be the first frame.
         if (_link is not null && !Interlocked.Exchange(ref _hasOffered, true))
         {
             Append(HeartbeatFrames.Offer);
@@ -261,7 +261,7 @@ internal sealed class NodeAssociation : AssociationHandle
         }
     }
 
-    /// <summary>Takes the unsent bytes. An empty result ends the send loop.</summary>
+    /// <summary>Takes the connection's unsent bytes. An empty result ends the send loop.</summary>
     private ReadOnlyMemory<byte> TakeUnsent()
     {
         lock (_gate)
@@ -325,8 +325,8 @@ internal sealed class NodeAssociation : AssociationHandle
     }
 
     /// <summary>Delivers the complete frames, and returns the position of the first incomplete one.</summary>
-    /// <param name="listener">Receives the frames.</param>
-    /// <param name="bytes">The received bytes.</param>
+    /// <param name="listener">Akka.Remote's listener, which receives the complete frames.</param>
+    /// <param name="bytes">The bytes received from the other node.</param>
     /// <param name="frameLength">The length of the incomplete frame with its header; 0 if not known yet.</param>
     private int Deliver(IHandleEventListener listener, ReadOnlySpan<byte> bytes, out int frameLength)
     {

@@ -24,7 +24,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
 
     private readonly SecretPair _secret = new(secret, previousSecret);
 
-    /// <summary>The first byte of a frame.</summary>
+    /// <summary>The kind of a handshake frame, sent as its first byte.</summary>
     private enum Kind : byte
     {
         Hello = 1,
@@ -37,12 +37,12 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     private static ReadOnlySpan<byte> Magic => "AKKA"u8;
 
     /// <summary>Runs the caller's side of the handshake.</summary>
-    /// <param name="stream">The connection.</param>
+    /// <param name="stream">The connection to the called node.</param>
     /// <param name="called">The address of the node to connect to.</param>
-    /// <param name="cancellation">Ends the waiting.</param>
+    /// <param name="cancellation">Cancels the handshake.</param>
     /// <exception cref="NodeRefusedException">One side refused the handshake.</exception>
     /// <exception cref="InvalidDataException">The other side speaks another protocol.</exception>
-    /// <exception cref="IOException">The connection broke, or was closed.</exception>
+    /// <exception cref="IOException">The connection broke or was closed during the handshake.</exception>
     public async Task CallAsync(Stream stream, string called, CancellationToken cancellation)
     {
         var hello = EncodeHello(self, called, RandomNumberGenerator.GetBytes(NonceLength));
@@ -57,9 +57,9 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     }
 
     /// <summary>Runs the accepting side of the handshake, and returns the caller's address.</summary>
-    /// <param name="stream">The connection.</param>
+    /// <param name="stream">The connection accepted from the calling node.</param>
     /// <param name="objection">An already known reason to refuse the caller, which is sent to it; null: none.</param>
-    /// <param name="cancellation">Ends the waiting.</param>
+    /// <param name="cancellation">Cancels the handshake.</param>
     /// <inheritdoc cref="CallAsync"/>
     public async Task<string> AnswerAsync(Stream stream, NodeRefusedException? objection, CancellationToken cancellation)
     {

@@ -44,10 +44,10 @@ public sealed class NodeTransport : Transport
     private IReadOnlyList<TcpAcceptor> _acceptors = [];
     private Address _local = Address.AllSystems;
 
-    /// <summary>Called by Akka.Remote.</summary>
-    /// <param name="system">The actor system.</param>
-    /// <param name="config">The transport's section.</param>
-    /// <exception cref="ConfigurationException">A setting cannot be used.</exception>
+    /// <summary>Creates the transport; called by Akka.Remote.</summary>
+    /// <param name="system">The actor system that uses the transport.</param>
+    /// <param name="config">The transport's section of the Akka configuration.</param>
+    /// <exception cref="ConfigurationException">A transport setting is invalid.</exception>
     public NodeTransport(ActorSystem system, Config config)
     {
         System = system;
@@ -80,7 +80,7 @@ public sealed class NodeTransport : Transport
     /// <inheritdoc/>
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
-        // No actor, because the event must be handled before Akka.Remote writes on the new connection.
+        // The subscriber is a callback and not an actor, because the association event must be handled before Akka.Remote writes on the new connection.
         System.EventStream.Subscribe(new ReplyRef(System, associated => OnAssociated((AssociatedEvent)associated)), typeof(AssociatedEvent));
         var host = Config.GetString("hostname");
         var announced = (Host: Config.GetString("public-hostname", ""), Port: Config.GetInt("public-port"));
@@ -137,7 +137,7 @@ public sealed class NodeTransport : Transport
         return ended.IsCompleted;
     }
 
-    /// <summary>Failures that unknown peers, the network or other versions can cause.</summary>
+    /// <summary>Whether a connection failure is of a kind that unknown peers, the network or other versions can cause.</summary>
     private static bool IsExpected(Exception e) => e is NodeRefusedException or InvalidDataException or ObjectDisposedException || Connector.IsFailure(e);
 
     private string Explain(Exception e) => e switch

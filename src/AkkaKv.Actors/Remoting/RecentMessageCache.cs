@@ -12,10 +12,10 @@ internal sealed class RecentMessageCache
 
     private readonly Dictionary<int, (byte[] Body, object Message)> _byHash = [];
 
-    /// <summary>The message that has these bytes; null if it is not remembered.</summary>
+    /// <summary>The cached message with these serialised bytes; null if it is not in the cache.</summary>
     public object? Find(ReadOnlySpan<byte> body) => _byHash.TryGetValue(Hash(body), out var known) && body.SequenceEqual(known.Body) ? known.Message : null;
 
-    /// <summary>Remembers a message that was read.</summary>
+    /// <summary>Caches a deserialised message under its serialised bytes.</summary>
     public void Add(byte[] body, object message)
     {
         if (message is not SentinelHello || _byHash.Count >= HellosMax)

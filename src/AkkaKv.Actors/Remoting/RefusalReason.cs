@@ -17,13 +17,13 @@ internal enum RefusalReason : byte
 }
 
 /// <summary>One of two nodes refused the handshake. Only an operator can fix that.</summary>
-/// <param name="reason">The reason for the refusal.</param>
-/// <param name="byThisSide">Whether it was this node that refused.</param>
-/// <param name="detail">Details for this side's log; null: none.</param>
+/// <param name="reason">Why the handshake was refused.</param>
+/// <param name="byThisSide">Whether the local node, and not its peer, refused the handshake.</param>
+/// <param name="detail">Details of the refusal for the local node's log; null for none.</param>
 internal sealed class NodeRefusedException(RefusalReason reason, bool byThisSide, string? detail = null)
     : Exception($"association refused by {(byThisSide ? "this" : "the other")} side: {detail ?? Explain(reason)}")
 {
-    /// <summary>The reason for the refusal.</summary>
+    /// <summary>Why the handshake was refused.</summary>
     public RefusalReason Reason => reason;
 
     private static string Explain(RefusalReason reason) => reason switch

@@ -25,9 +25,9 @@ public sealed class RespClient : IDisposable
         _stream = socket.OpenStream();
     }
 
-    /// <summary>Connects, with TLS unless <paramref name="tls"/> is null.</summary>
+    /// <summary>Connects to a RESP server, with TLS unless <paramref name="tls"/> is null.</summary>
     /// <exception cref="SocketException">The connection cannot be established.</exception>
-    /// <exception cref="IOException">There is no TLS, or one side does not trust the other.</exception>
+    /// <exception cref="IOException">The server does not speak TLS, or one side does not trust the other's certificate.</exception>
     public static async Task<RespClient> ConnectAsync(HostPort address, TlsContext? tls, CancellationToken cancel)
     {
         try
@@ -51,7 +51,7 @@ public sealed class RespClient : IDisposable
         return await ReceiveAsync(cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the next reply or message.</summary>
+    /// <summary>Returns the server's next reply or push message.</summary>
     /// <exception cref="IOException">The connection broke, or the peer does not speak RESP.</exception>
     public async Task<RespValue> ReceiveAsync(CancellationToken cancel)
     {

@@ -3,7 +3,7 @@ namespace AkkaKv.Actors.Remoting;
 /// <summary>An optional string at the end of a message. Earlier releases stop reading before it, so it needs no new manifest.</summary>
 internal static class TrailingField
 {
-    /// <summary>Writes nothing for an empty string.</summary>
+    /// <summary>Writes an optional string at the end of a message, or nothing if the string is empty.</summary>
     public static void Write(BinaryWriter writer, string value)
     {
         if (value.Length > 0)
@@ -23,6 +23,6 @@ internal static class TrailingField
         Write(writer, second);
     }
 
-    /// <summary>Returns an empty string at the end of the message.</summary>
+    /// <summary>Reads an optional trailing string; returns an empty string if the message has ended.</summary>
     public static string Read(BinaryReader reader) => reader.BaseStream.Position < reader.BaseStream.Length ? reader.ReadString() : "";
 }

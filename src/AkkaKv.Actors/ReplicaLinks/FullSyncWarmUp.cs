@@ -39,11 +39,11 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>One key of each type.</summary>
+    /// <summary>The warm-up's sample data: one key of each type.</summary>
     private static ReadOnlySpan<byte> Data =>
         "SET s v\r\nSET e v PX 100000000\r\nRPUSH l a b\r\nSADD i 1 2\r\nSADD m a b\r\nHSET h f v\r\nZADD z 1 a\r\nXADD x 1-1 f v\r\n"u8;
 
-    /// <summary>The actor's props; see the constructor.</summary>
+    /// <summary>The Akka props that create a <see cref="FullSyncWarmUp"/>; see its constructor.</summary>
     public static Props Props(string directory) => Akka.Actor.Props.Create(() => new FullSyncWarmUp(directory));
 
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ using AkkaKv.Node.ReplicaLinks;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 
-/// <summary>Starts the actors of replication as children of the actor with this context.</summary>
+/// <summary>Starts the replication actors as children of a given parent actor.</summary>
 internal sealed class ReplicationActors(IActorContext parent) : IReplicationActors
 {
     /// <inheritdoc/>

@@ -24,8 +24,8 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     private readonly string _masterName;
 
     /// <summary>Creates a router that opens its port when it receives <see cref="Listen"/>.</summary>
-    /// <param name="settings">Its settings.</param>
-    /// <param name="tls">The certificates of its port and its links.</param>
+    /// <param name="settings">The router's settings.</param>
+    /// <param name="tls">The TLS certificates of the router's port and of its connections to masters.</param>
     /// <param name="hasShards">Whether the keys are sharded over several masters, which the node learns from the cluster.</param>
     /// <param name="secret">The cluster's secret; empty if it has none.</param>
     public RouterActor(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret)
@@ -50,7 +50,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     private protected override bool SurvivesExceptions => true;
 
-    /// <summary>The actor's props; see the constructor.</summary>
+    /// <summary>The Akka props that create a <see cref="RouterActor"/>; see its constructor.</summary>
     public static Props Props(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret) =>
         Akka.Actor.Props.Create(() => new RouterActor(settings, tls, hasShards, secret));
 

@@ -14,9 +14,9 @@ public sealed class SentinelLinkActor : HandlerActor, IWithTimers
 {
     private readonly SentinelLink _link;
 
-    /// <summary>Creates the link.</summary>
+    /// <summary>Creates the actor that keeps a router connected to one sentinel.</summary>
     /// <param name="sentinel">The sentinel's RESP port.</param>
-    /// <param name="masterName">The master to ask for.</param>
+    /// <param name="masterName">The name of the master whose address the sentinel is asked for.</param>
     /// <param name="tls">The certificates for TLS; null: no TLS.</param>
     public SentinelLinkActor(HostPort sentinel, string masterName, TlsContext? tls)
     {
@@ -31,7 +31,7 @@ public sealed class SentinelLinkActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>The actor's props; see the constructor.</summary>
+    /// <summary>The Akka props that create a <see cref="SentinelLinkActor"/>; see its constructor.</summary>
     public static Props Props(HostPort sentinel, string masterName, TlsContext? tls) =>
         Akka.Actor.Props.Create(() => new SentinelLinkActor(sentinel, masterName, tls));
 

@@ -46,10 +46,10 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>The actor's props. The monitor is created in the actor, and never leaves it.</summary>
-    /// <param name="create">Creates the monitor.</param>
+    /// <summary>The Akka props that create a <see cref="MonitorActor"/>. The master's monitor is created inside the actor, and is never shared.</summary>
+    /// <param name="create">Creates the monitor of the master.</param>
     /// <param name="tls">The certificates for connections to instances; null: without TLS.</param>
-    /// <param name="traffic">Counts the bytes of the links.</param>
+    /// <param name="traffic">Counts the bytes on the connections to the monitored instances.</param>
     /// <param name="slotMap">The version of the slot map that the sentinel has accepted last.</param>
     public static Props Props(Func<MasterMonitor> create, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap) =>
         Akka.Actor.Props.Create(() => new MonitorActor(create, tls, traffic, slotMap));

@@ -10,13 +10,13 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Actors.SentinelNode;
 
 /// <summary>Runs the monitors as watched children of the sentinel's actor.</summary>
-/// <param name="context">The sentinel's actor.</param>
+/// <param name="context">The context of the sentinel's actor, which is the parent of the monitor actors.</param>
 /// <param name="tls">The certificates for connections to instances; null: without TLS.</param>
-/// <param name="traffic">Counts the bytes of those connections.</param>
+/// <param name="traffic">Counts the bytes on the connections to the monitored instances.</param>
 /// <param name="slotMap">The version of the slot map that the sentinel has accepted last. Called on the monitors' threads.</param>
 internal sealed class MonitorActors(IActorContext context, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap) : IMonitorHost
 {
-    /// <summary>The mailbox that <see cref="Start"/> has returned for this actor, or an equal one.</summary>
+    /// <summary>A monitor actor's mailbox, equal to the mailbox that <see cref="Start"/> returned for that actor.</summary>
     public static IMailbox MailboxOf(IActorRef monitor) => new Child(monitor);
 
     /// <summary>The actor behind a mailbox that <see cref="Start"/> has returned.</summary>

@@ -43,7 +43,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private ForeignNodes _foreign = ForeignNodes.None;
 
     /// <summary>Creates a sentinel that opens its port and starts monitoring when it receives <see cref="Listen"/>.</summary>
-    /// <exception cref="FormatException">Its state file is damaged.</exception>
+    /// <exception cref="FormatException">The sentinel's state file is damaged.</exception>
     public SentinelActor(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
     {
         var machine = Context.GetMachine();
@@ -87,11 +87,11 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
 
     private IMailbox ReplyTo => _membership.At(Sender).AsMailbox(Self);
 
-    /// <summary>The actor's props.</summary>
-    /// <param name="machine">The machine of the actor system.</param>
+    /// <summary>The Akka props that create a <see cref="SentinelActor"/>.</summary>
+    /// <param name="machine">The clock, disk and network on which the sentinel runs.</param>
     /// <param name="settings">The node's settings.</param>
-    /// <param name="tls">The certificates of its port and its links.</param>
-    /// <param name="traffic">Counts the bytes of its sockets.</param>
+    /// <param name="tls">The TLS certificates of the sentinel's port and of its outgoing connections.</param>
+    /// <param name="traffic">Counts the bytes on the sentinel's sockets.</param>
     /// <param name="shutdown">Shuts the process down cleanly, for a client's SHUTDOWN.</param>
     /// <exception cref="NodeStartException">The sentinel's state cannot be read or written. It must not start, because it could vote twice.</exception>
     public static Props Props(Machine machine, NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)

@@ -11,8 +11,8 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <summary>Runs the processes of user scripts as the <see cref="ScriptQueue"/> decides, and reports their outcomes to it.</summary>
 /// <param name="self">The sentinel's actor; receives <see cref="ScriptEnded"/>.</param>
 /// <param name="turns">The sentinel's timers.</param>
-/// <param name="publish">Logs and publishes an event.</param>
-/// <param name="clock">The time.</param>
+/// <param name="publish">Logs and publishes a sentinel event.</param>
+/// <param name="clock">The clock for the scripts' timeouts and retries.</param>
 internal sealed class SentinelScripts(IActorRef self, ITurnScheduler turns, Action<PublishEvent> publish, IClock clock) : IScriptRunner
 {
     private readonly ScriptQueue _queue = new();
@@ -28,14 +28,14 @@ internal sealed class SentinelScripts(IActorRef self, ITurnScheduler turns, Acti
     /// <inheritdoc/>
     public void Change(SentinelTimings timings) => _queue.Timings = timings;
 
-    /// <summary>Queues a script.</summary>
+    /// <summary>Queues a notification or reconfiguration script for execution.</summary>
     public void Run(RunScript script)
     {
         _queue.Schedule(clock.SentinelMs(), script.Arguments, _outbox);
         Perform();
     }
 
-    /// <summary>A process ended.</summary>
+    /// <summary>Reports to the script queue that a script's process has exited.</summary>
     public void OnEnded(ScriptEnded ended)
     {
         if (!_processes.Remove(ended.Number, out var process))
@@ -57,7 +57,7 @@ internal sealed class SentinelScripts(IActorRef self, ITurnScheduler turns, Acti
 
     private void Perform()
     {
-        // A failed start appends further effects to the list during this loop.
+        // A script that fails to start appends further effects to the outbox during this loop.
         for (var index = 0; index < _outbox.Count; index++)
         {
             switch (_outbox[index])

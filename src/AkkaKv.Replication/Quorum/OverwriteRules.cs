@@ -24,9 +24,9 @@ public static class OverwriteRules
     }
 
     /// <summary>Whether the node's keys may include acknowledged writes that the master's snapshot lacks.</summary>
-    /// <param name="own">The node.</param>
+    /// <param name="own">This node's state as a quorum member.</param>
     /// <param name="masterEpoch">The master's epoch; 0 if it leads no quorum.</param>
-    /// <param name="isSameHistory">Whether both have the same replication id.</param>
+    /// <param name="isSameHistory">Whether this node and the master have the same replication id.</param>
     public static bool MayLoseWrites(QuorumMemberState own, long masterEpoch, bool isSameHistory)
     {
         if (masterEpoch == 0)

@@ -15,7 +15,7 @@ namespace AkkaKv.Replication;
 /// earlier quorum, whatever the sentinels remember.
 /// </para>
 /// </remarks>
-/// <param name="standing">This node's member state.</param>
+/// <param name="standing">This node's state as a quorum member.</param>
 /// <param name="declared">
 /// The members in the node's configuration. A shard without a quorum so far starts with them. Later changes are applied one member at a time.
 /// </param>
@@ -46,7 +46,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     private long _newestHeard;
     private long? _majoritySince;
 
-    /// <summary>The epoch of the lease; 0: there was none yet.</summary>
+    /// <summary>The epoch of this master's lease; 0 before the first lease.</summary>
     public long Epoch { get; private set; }
 
     /// <summary>Whether this epoch's first mark is in the stream. The master then has every acknowledged write and may execute requests.</summary>
@@ -58,7 +58,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>Whether the sentinels must still record that the shard has a quorum before the first client is answered.</summary>
     public bool IsToBeEstablished => !_isEstablished && IsMarked && CommittedOffset >= _markedAt;
 
-    /// <summary>The offset that a majority has reached; -1 until a majority has the first mark.</summary>
+    /// <summary>The replication offset that a majority of the quorum has reached; -1 until a majority has this epoch's first quorum mark.</summary>
     public long CommittedOffset { get; private set; } = -1;
 
     /// <summary>Whether a majority has reached an offset, and replies that depend on it may be sent.</summary>
@@ -67,7 +67,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>A member that has more data than this master and may have to replace it; null if none is known.</summary>
     public string? MemberAhead => _superiors.Min;
 
-    /// <summary>Whether this node holds any key. That decides between nodes without a mark.</summary>
+    /// <summary>Whether this node holds any key, which decides who has more data when neither node has a quorum mark.</summary>
     public bool HasKeys { get; set; }
 
     /// <summary>Whether a majority of the members has been silent for some seconds, as of the last <see cref="Tick"/>.</summary>
@@ -114,8 +114,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
 
     private long EpochMin => NewestEpoch + (IsPastForgotten ? ForgottenEpochs : 1);
 
-    /// <summary>Time passes. To be called several times a second.</summary>
-    /// <param name="now">Monotonic milliseconds.</param>
+    /// <summary>Updates which quorum members are reachable. Call it several times a second.</summary>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
     public void Tick(long now)
     {
         _contact.Tick(now);
@@ -146,7 +146,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// </summary>
     /// <param name="epoch">The lease's epoch.</param>
     /// <param name="hasPast">Whether a sentinel knows that the shard has acknowledged writes by a quorum.</param>
-    /// <param name="isEstablished">Whether a majority of the sentinels has recorded that.</param>
+    /// <param name="isEstablished">Whether a majority of the sentinels has recorded that the shard uses a quorum.</param>
     public bool Lead(long epoch, bool hasPast, bool isEstablished)
     {
         if (epoch == Epoch)
@@ -168,7 +168,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>Records the position of a replica that asks for the stream, and counts its vote if it has no more data than this master.</summary>
     /// <param name="handshake">The replica's handshake.</param>
     /// <param name="decision">The kind of resynchronisation that the replica would get.</param>
-    /// <param name="offset">The offset of this master.</param>
+    /// <param name="offset">This master's replication offset.</param>
     public void RecordPosition(ReplicaHandshake handshake, SyncDecision decision, long offset)
     {
         if (handshake.Member is not { } member)
@@ -204,10 +204,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
     }
 
-    /// <summary>
-    /// Without marks, offsets may be of unrelated histories: keys beat no keys, and keys that were loaded without an offset (a restored file) yield only to a
-    /// mark.
-    /// </summary>
+    /// <summary>Whether a member has more data than this master. Without quorum marks, offsets may be of unrelated histories: a node with keys outranks an empty one, and keys loaded without an offset (a restored file) are outranked only by a mark.</summary>
     private bool HasMore(QuorumMemberHello member, DataPosition own)
     {
         if (member.Position.Epoch > 0 || own.Epoch > 0)
@@ -236,7 +233,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// </summary>
     public static bool ReplicaAdmits(ReplicaHandshake handshake, SyncDecision decision) => handshake.Member is null || decision.IsContinue;
 
-    /// <summary>The replica gets the stream.</summary>
+    /// <summary>Registers a replica that starts to receive the replication stream.</summary>
     /// <param name="number">The number of the replica's connection.</param>
     /// <param name="handshake">The replica's handshake. A real Redis is never a member.</param>
     public void Attach(long number, ReplicaHandshake handshake)
@@ -258,10 +255,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         _followers[number] = new Follower(member.Name, member.Token) { CountsFrom = member.IsWhole && handshake.HeardInEpoch == Epoch ? 0 : long.MaxValue };
     }
 
-    /// <summary>The connection is gone.</summary>
+    /// <summary>Forgets a replica whose connection has closed.</summary>
     public void Detach(long number) => _followers.Remove(number);
 
-    /// <summary>The replica has the stream up to an offset.</summary>
+    /// <summary>Records that a replica has acknowledged the replication stream up to an offset.</summary>
     public void Acknowledge(long number, long offset)
     {
         if (_followers.TryGetValue(number, out var follower))
@@ -270,7 +267,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
     }
 
-    /// <summary>The mark to append to the stream now, or null. The caller then calls <see cref="Marked"/>.</summary>
+    /// <summary>The quorum mark to append to the replication stream now, or null. After appending it, the caller calls <see cref="Marked"/>.</summary>
     public QuorumMark? NextMark()
     {
         if (Epoch == 0)
@@ -334,7 +331,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return declared.Count == Members.Count;
     }
 
-    /// <summary>The mark is in the stream, which now ends at this offset.</summary>
+    /// <summary>Records that a quorum mark was appended to the replication stream, which now ends at the given offset.</summary>
     public void Marked(QuorumMark mark, long offset)
     {
         standing.Lead(mark);
@@ -403,9 +400,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return votes == Members.Count || (IsBootstrapping && votes >= Majority && _contact.ElapsedMs - _majoritySince >= BootstrapWaitMs);
     }
 
-    /// <summary>
-    /// The sentinels promote only nodes that a mark names as members. Unless another node has a later mark, waiting for a newcomer would never end.
-    /// </summary>
+    /// <summary>Whether to wait for the sentinels to promote a node that has more data. They promote only nodes that a quorum mark names as members, so unless another node has a later mark, waiting for a newcomer would never end.</summary>
     private bool IsAwaited(string superior) =>
         IsMember(superior) && (!standing.IsOn || standing.Members.Contains(superior) || !(_contact.ElapsedMs - _majoritySince >= NewcomerWaitMs));
 
@@ -423,7 +418,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return count;
     }
 
-    /// <summary>Finds a follower that has caught up and still waits for the mark that readmits it.</summary>
+    /// <summary>Finds a replica that has caught up and still waits for the quorum mark that makes its acknowledgements count again.</summary>
     private Follower? FindNewcomer()
     {
         foreach (var follower in _followers.Values)
@@ -439,7 +434,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
 
     private bool IsMember(string name)
     {
-        // This is called in every turn, so avoid allocating an enumerator.
+        // This code runs in every keyspace turn, so it avoids allocating an enumerator.
         var members = Members;
         for (var index = 0; index < members.Count; index++)
         {

@@ -11,7 +11,7 @@ namespace AkkaKv.Replication;
 /// that other servers ignore (<c>REPLCONF capa quorum:…</c>), so real Redis replicas may be attached.
 /// </summary>
 /// <param name="Epoch">The epoch of the master's lease, which orders the masters of the shard.</param>
-/// <param name="Members">The data nodes that count, <c>host:port</c> each.</param>
+/// <param name="Members">The data nodes that are members of the quorum, each as <c>host:port</c>.</param>
 /// <param name="Readmitted">
 /// The <see cref="QuorumMemberState.Token"/> of a node that may have lost writes, and counts again once it has reached this mark. Empty if no node is
 /// readmitted.
@@ -20,7 +20,7 @@ public sealed record QuorumMark(long Epoch, IReadOnlyList<string> Members, strin
 {
     private static ReadOnlySpan<byte> Prefix => "quorum:"u8;
 
-    /// <summary>The command in the stream.</summary>
+    /// <summary>Encodes the quorum mark as a command for the replication stream.</summary>
     public byte[] Encode()
     {
         var output = new ArrayBufferWriter<byte>();
@@ -29,7 +29,7 @@ public sealed record QuorumMark(long Epoch, IReadOnlyList<string> Members, strin
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reads the mark in a command of the stream; null: it is another command.</summary>
+    /// <summary>Reads the quorum mark from a command of the replication stream; null if the command is not a quorum mark.</summary>
     public static QuorumMark? TryRead(in Arguments command) =>
         command.Count == 3 && Ascii.EqualsIgnoreCase(command[0], "REPLCONF"u8) && Ascii.EqualsIgnoreCase(command[1], "capa"u8) ? TryRead(command[2]) : null;
 

@@ -6,8 +6,8 @@ namespace AkkaKv.Replication;
 /// <summary>The member state that a data node reports before it asks a master for the stream (<c>REPLCONF capa quorum-member:…</c>).</summary>
 /// <param name="Name">The node's name in the list of members: <c>host:port</c>.</param>
 /// <param name="Position">The epoch and offset of the node's data.</param>
-/// <param name="IsWhole">See <see cref="QuorumMemberState.IsWhole"/>.</param>
-/// <param name="Token">The token by which a mark readmits the node, if necessary.</param>
+/// <param name="IsWhole">Whether the node has every write that it ever acknowledged; see <see cref="QuorumMemberState.IsWhole"/>.</param>
+/// <param name="Token">The random token by which a quorum mark readmits the node if it may have lost writes.</param>
 public sealed record QuorumMemberHello(string Name, DataPosition Position, bool IsWhole, string Token)
 {
     private const string Prefix = "quorum-member:";
@@ -20,7 +20,7 @@ public sealed record QuorumMemberHello(string Name, DataPosition Position, bool 
 
     private int State => IsWhole ? 1 : HasKeys && Position.Epoch == 0 ? 2 : 0;
 
-    /// <summary>Encodes the state as a REPLCONF capability.</summary>
+    /// <summary>Encodes the quorum member's state as a REPLCONF capability.</summary>
     public string Encode() => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Position.Epoch}:{Position.Offset}:{State}:{Token}:{Name}");
 
     /// <summary>Parses a REPLCONF capability; null if it is not a member state.</summary>

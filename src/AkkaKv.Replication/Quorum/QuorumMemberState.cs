@@ -13,19 +13,19 @@ public sealed class QuorumMemberState(string name)
 {
     private long _offsetMax = long.MaxValue;
 
-    /// <summary>This node among the members: <c>host:port</c>, as others reach it.</summary>
+    /// <summary>This node's name in the quorum's member list: <c>host:port</c>, as other nodes reach it.</summary>
     public string Name { get; } = name;
 
-    /// <summary>The epoch of the last mark in the node's history.</summary>
+    /// <summary>The epoch of the last quorum mark in the node's replication history.</summary>
     public long Epoch { get; private set; }
 
-    /// <summary>The members according to the last mark; empty before the first one.</summary>
+    /// <summary>The quorum's members according to the last quorum mark; empty before the first mark.</summary>
     public IReadOnlyList<string> Members { get; private set; } = [];
 
     /// <summary>Whether the node has every write that it ever confirmed.</summary>
     public bool IsWhole { get; private set; }
 
-    /// <summary>A random id of the node's current link to a master. A mark that names it must be newer than the link.</summary>
+    /// <summary>A random id of the node's current link to a master. A quorum mark that contains this id must have been written after the link was made.</summary>
     public string Token { get; private set; } = "";
 
     /// <summary>Whether the shard has a quorum at all, as far as this node knows.</summary>
@@ -56,7 +56,7 @@ public sealed class QuorumMemberState(string name)
 
     /// <summary>Restores the state saved before the node's restart.</summary>
     /// <param name="epoch">The epoch of the loaded data; 0 if unknown.</param>
-    /// <param name="members">The saved members.</param>
+    /// <param name="members">The quorum's members as saved before the restart.</param>
     /// <param name="isWhole">Whether the loaded data include every write that the node confirmed.</param>
     public void Restore(long epoch, IReadOnlyList<string> members, bool isWhole) => (Epoch, Members, IsWhole) = (epoch, members, isWhole);
 
@@ -67,7 +67,7 @@ public sealed class QuorumMemberState(string name)
         return new QuorumMemberHello(Name, At(offset), IsWhole, token);
     }
 
-    /// <summary>Applies a mark received in the stream.</summary>
+    /// <summary>Applies a quorum mark received in the replication stream.</summary>
     public void ApplyMark(QuorumMark mark)
     {
         (Epoch, Members) = (mark.Epoch, mark.Members);

@@ -12,18 +12,15 @@ internal sealed class ClientLanes(RoutedClient client)
     private readonly List<ShardLane> _lanes = [];
     private readonly Dictionary<int, ShardLane> _byShard = [];
 
-    /// <summary>Null until a shard is known.</summary>
+    /// <summary>The client's home lane, to the shard that runs its commands without keys; null until a shard is known.</summary>
     public ShardLane? Home { get; private set; }
 
-    /// <summary>
-    /// Whether a master has accepted the client since its home connection was last lost. CLIENT KILL and ACL DELUSER look like such a loss, so nothing is sent
-    /// until then.
-    /// </summary>
+    /// <summary>Whether a master has accepted the client since its home connection was last lost. CLIENT KILL and ACL DELUSER look like such a loss, so no request is sent until a master accepts the client again.</summary>
     public bool IsAdmitted { get; private set; }
 
     public bool WasAdmitted { get; private set; }
 
-    /// <summary>The requests that masters have not answered yet.</summary>
+    /// <summary>The number of the client's requests that masters have not answered yet.</summary>
     public int InFlight { get; set; }
 
     public List<ShardLane> All => _lanes;
@@ -45,7 +42,7 @@ internal sealed class ClientLanes(RoutedClient client)
         return lane;
     }
 
-    /// <summary>Chooses the home, and opens the connections that the client needs whether or not it sends anything.</summary>
+    /// <summary>Chooses the client's home shard, and opens the connections that the client needs whether or not it sends anything.</summary>
     public void Maintain()
     {
         if (Home?.Shard is not { HasSlots: true, IsUp: true })
@@ -75,14 +72,14 @@ internal sealed class ClientLanes(RoutedClient client)
         }
     }
 
-    /// <summary>One of the client's own connections has closed unexpectedly.</summary>
+    /// <summary>Handles the unexpected close of one of the client's dedicated connections to a master.</summary>
     public void OnEnded(DedicatedConnection connection)
     {
         var state = client.State;
         client.Review();
         if (connection.Refusal is { } refusal && (!WasAdmitted || state.Listens))
         {
-            // Pass the refusal on, as a single server would have sent it to the client.
+            // Pass the master's refusal of the connection on to the client, as a single server would have sent it.
             client.Replies.OnPush(connection, Encoding.UTF8.GetBytes($"-{refusal}\r\n"));
             client.Dismiss(RouterErrorKind.NoMaster);
         }
@@ -101,7 +98,7 @@ internal sealed class ClientLanes(RoutedClient client)
 
         client.Notices.BeginFailover(connection.Shard);
 
-        // Client libraries restore all this state when they reconnect. A master that announces its handover has sent the scripts to its successor.
+        // Client libraries restore their connection state when they reconnect. A master that announces its handover has sent the scripts to its successor.
         var losesScripts = state.UsesScripts && !connection.IsTrusted && !(connection.HasItsId && connection.RetiredUntilMs is not null);
         if (connection.IsTunnel || state.IsMonitor || state.RedirectsTracking || (state.IsTracking && !state.IsResp3) || losesScripts)
         {
@@ -109,7 +106,7 @@ internal sealed class ClientLanes(RoutedClient client)
         }
     }
 
-    /// <summary>Closes all own connections but one.</summary>
+    /// <summary>Closes the client's dedicated connections to masters, except the given connection.</summary>
     public void Disconnect(DedicatedConnection? except = null)
     {
         foreach (var lane in _lanes)

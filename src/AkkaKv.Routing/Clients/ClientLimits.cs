@@ -4,13 +4,10 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Clients;
 
 /// <summary>Bounds the memory that the router holds for a client: first by backpressure, and past the hard limits by closing the connection.</summary>
-/// <remarks>
-/// A shared connection cannot be paused for one client. So a client may have only a window of requests on shared connections, and after a large reply it uses
-/// its own for a while.
-/// </remarks>
+/// <remarks>A shared connection to a master cannot be paused for one client. So a client may have only a limited number of requests on shared connections, and after a large reply it uses a dedicated connection for a while.</remarks>
 internal sealed class ClientLimits(RoutedClient client)
 {
-    /// <summary>A larger request or reply would delay the other clients on a shared connection.</summary>
+    /// <summary>The largest request or reply for a shared connection, in bytes; a larger one would delay the other clients.</summary>
     public const int SharedBytesMax = 32 * 1024;
 
     /// <summary>The number of requests that every client may have in flight on shared connections.</summary>
@@ -21,7 +18,7 @@ internal sealed class ClientLimits(RoutedClient client)
     /// <summary>Consecutive small replies needed before a client returns to shared connections.</summary>
     private const int SmallRepliesToShare = 100;
 
-    /// <summary>With this many bytes of replies waiting, the client's own connections are paused.</summary>
+    /// <summary>When this many bytes of replies wait for a client, reading from its dedicated connections is paused.</summary>
     private const long PauseBytes = 1024 * 1024;
 
     /// <summary>Memory counts towards the router's total in steps of this size, so small clients never touch the shared counter.</summary>
@@ -42,7 +39,7 @@ internal sealed class ClientLimits(RoutedClient client)
 
     private RouterLoop Loop => client.Loop;
 
-    /// <summary>Closes the loop's largest client.</summary>
+    /// <summary>Disconnects the client of a router loop that uses the most memory.</summary>
     public static void CloseLargest(RouterLoop loop)
     {
         if (loop.Clients.MaxBy(client => client.Limits._countedBytes) is { Limits._countedBytes: > 0 } largest)
@@ -53,7 +50,7 @@ internal sealed class ClientLimits(RoutedClient client)
 
     public bool HasRoomOnShared(Request request) => client.Lanes.InFlight + request.Count <= _window;
 
-    /// <summary>Records the reply to a request, or the longest reply of a group.</summary>
+    /// <summary>Records the length of a client's reply, or of the longest reply to a group of requests.</summary>
     public void OnReply(int length, int count)
     {
         if (length > SharedBytesMax)
@@ -75,7 +72,7 @@ internal sealed class ClientLimits(RoutedClient client)
     /// </summary>
     public bool MustPause(DedicatedConnection connection)
     {
-        // Other clients wait for the few bytes that end this one's change.
+        // Keep reading: other clients are waiting for the short reply that ends this client's cluster-wide change.
         if (client.Turn.IsInLine)
         {
             return false;
@@ -90,7 +87,7 @@ internal sealed class ClientLimits(RoutedClient client)
         return client.Queue.ReplyBytes > allowed && connection.NextAwaited is { } next && next.Root != client.Queue.Head && !client.Forwarder.NeedsRecovery;
     }
 
-    /// <summary>Applies the hard limits.</summary>
+    /// <summary>Disconnects the client if it exceeds a hard memory limit.</summary>
     public void Check()
     {
         var held = client.HeldBytes;
@@ -114,7 +111,7 @@ internal sealed class ClientLimits(RoutedClient client)
         }
     }
 
-    /// <summary>Applies the limits that depend on time.</summary>
+    /// <summary>Applies the client limits that depend on elapsed time.</summary>
     public void Cron()
     {
         var timeoutMs = Loop.Settings.IdleTimeoutSeconds * 1000;

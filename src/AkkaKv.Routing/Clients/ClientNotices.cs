@@ -6,7 +6,7 @@ namespace AkkaKv.Routing.Clients;
 /// <summary>The messages that the router itself sends a client when a master changes.</summary>
 internal sealed class ClientNotices(RoutedClient client)
 {
-    /// <summary>Client libraries treat two notices with the same number as duplicates.</summary>
+    /// <summary>The sequence number of the last failover notice. Client libraries treat two notices with the same number as duplicates.</summary>
     private long _lastNumber;
 
     private RoutedShard? _failingOver;

@@ -13,13 +13,13 @@ internal sealed class ClientState
 
     private static readonly string[] SubscribeCommands = ["subscribe", "psubscribe", "ssubscribe"];
 
-    /// <summary>The last accepted request of each kind.</summary>
+    /// <summary>The last accepted request of each kind that sets connection state.</summary>
     private readonly Dictionary<string, OwnedArguments> _settings = new(StringComparer.Ordinal);
 
-    /// <summary>With BCAST, each CLIENT TRACKING ON adds prefixes.</summary>
+    /// <summary>The client's accepted CLIENT TRACKING requests. All are kept, because with BCAST each CLIENT TRACKING ON adds prefixes.</summary>
     private readonly List<OwnedArguments> _tracking = [];
 
-    /// <summary>Channels, patterns and shard channels.</summary>
+    /// <summary>The client's subscriptions: one set each for channels, patterns and shard channels.</summary>
     private readonly HashSet<string>[] _subscriptions = [new(StringComparer.Ordinal), new(StringComparer.Ordinal), new(StringComparer.Ordinal)];
 
     private SharedIdentity? _identity;
@@ -28,7 +28,7 @@ internal sealed class ClientState
     /// <summary>Whether a master that trusts the router has reported the client's user.</summary>
     public bool IsUserKnown { get; private set; }
 
-    /// <summary>The user's name; null if it is not known or the client has not logged in.</summary>
+    /// <summary>The name of the client's ACL user; null if the user is not known or the client has not logged in.</summary>
     public string? User { get; private set; }
 
     /// <summary>Whether the master that authenticated the client requires a password for that user.</summary>
@@ -36,7 +36,7 @@ internal sealed class ClientState
 
     public long LoggedInAtMs { get; private set; }
 
-    /// <summary>How many requests may have changed the user.</summary>
+    /// <summary>How many of the client's requests may have changed its ACL user.</summary>
     public int LoginCount { get; set; }
 
     /// <summary>Whether the client must log in before anything else.</summary>
@@ -64,7 +64,7 @@ internal sealed class ClientState
 
     public bool IsSubscribed { get; private set; }
 
-    /// <summary>The memory of the subscriptions and prefixes; an estimate.</summary>
+    /// <summary>The estimated memory of the client's subscriptions and tracking prefixes, in bytes.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>Whether the client receives push messages from every shard.</summary>
@@ -77,12 +77,12 @@ internal sealed class ClientState
 
     public bool HearsRedirectedInvalidations => _subscriptions[0].Contains(InvalidationChannel);
 
-    /// <summary>Null if the client needs connections of its own.</summary>
+    /// <summary>The identity under which the client shares connections to masters; null if the client needs dedicated connections.</summary>
     public SharedIdentity? Identity => _identity ??= User is null || Listens || IsTracking || _settings.ContainsKey("client|import-source") ? null
         : new SharedIdentity(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0",
             _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
 
-    /// <summary>The requests that replay the state, except the login and the subscriptions.</summary>
+    /// <summary>The requests that replay the client's connection state, except the login and the subscriptions.</summary>
     public IEnumerable<OwnedArguments> Settings => _settings.Values.Concat(_tracking);
 
     /// <summary>The requests that replay the subscriptions.</summary>

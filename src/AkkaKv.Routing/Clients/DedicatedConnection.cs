@@ -31,7 +31,7 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
     /// <summary>After PSYNC the master sends a snapshot and a replication stream, which are passed through unparsed.</summary>
     public bool IsTunnel { get; set; }
 
-    /// <summary>The last request that was answered here, while its reply has not left the router.</summary>
+    /// <summary>The last request answered on this connection, as long as its reply has not left the router.</summary>
     public Request? LastAnswered
     {
         get => _lastAnswered is var (request, generation) && request.Generation == generation ? request : null;
@@ -84,7 +84,7 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
         Socket?.ResumeInput();
     }
 
-    /// <summary>Tells the master whether CLIENT LIST and CLIENT KILL are to find the client here.</summary>
+    /// <summary>Tells the master whether CLIENT LIST and CLIENT KILL should treat this connection as the client's own.</summary>
     public void SetHome(bool isHome)
     {
         if (isHome == _isHome || !IsIntroduced || !IsTrusted)
@@ -112,10 +112,7 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
         });
     }
 
-    /// <summary>
-    /// Holds the client's next request until the master has answered here. The sockets of a killed master close one after the other, and a write that followed
-    /// a lost one at once would be lost too.
-    /// </summary>
+    /// <summary>Holds the client's next request until the master has answered a probe on this connection. The sockets of a killed master close one after the other, so a write sent right after a lost write would be lost too.</summary>
     public void Probe()
     {
         if (IsUsable && IsTrusted && !IsChanging)
@@ -237,7 +234,7 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
         return isPush;
     }
 
-    /// <summary>The first element of an array, if it is a string.</summary>
+    /// <summary>The first element of a RESP array frame, if that element is a string.</summary>
     private static ReadOnlySpan<byte> FirstWord(ReadOnlySpan<byte> frame)
     {
         var rest = frame[(frame.IndexOf((byte)'\n') + 1)..];

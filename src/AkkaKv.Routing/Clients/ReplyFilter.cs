@@ -12,7 +12,7 @@ internal sealed class ReplyFilter
     /// <summary>Whether the client is to see all replies from now on.</summary>
     public bool PassesAll => !_isOff && !_skipsNext;
 
-    /// <summary>Applies a CLIENT REPLY command. Returns its reply; empty for none.</summary>
+    /// <summary>Applies a CLIENT REPLY command. Returns the command's reply; empty if it has none.</summary>
     public ReadOnlySpan<byte> Obey(in Arguments request)
     {
         if (Ascii.EqualsIgnoreCase(request[2], "ON"u8))

@@ -80,7 +80,7 @@ internal sealed class RequestQueue(RequestPool pool)
         Release(head);
     }
 
-    /// <summary>Drops a request and all later ones. None of them may be in flight.</summary>
+    /// <summary>Drops a request and all later requests from the client's queue. None of the dropped requests may be in flight.</summary>
     public void RemoveFrom(Request? first)
     {
         if (first is null)

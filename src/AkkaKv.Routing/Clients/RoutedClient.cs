@@ -70,7 +70,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public OutputBuffer Output { get; } = new();
 
-    /// <summary>Whether the latest input batch contains a write. All its requests then use the same shared connection.</summary>
+    /// <summary>Whether the client's latest input batch contains a write. All requests of that batch then use the same shared connection.</summary>
     public bool HasWritesInInput { get; private set; }
 
     /// <summary>Whether the client has ended its input, or the router is stopping. A blocking command is then cancelled.</summary>
@@ -78,7 +78,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public bool IsDismissed => _dismissedUntilMs is not null;
 
-    /// <summary>Whether the loop has forgotten the client. Replies that still come for it are dropped.</summary>
+    /// <summary>Whether the router loop has removed the client. Replies that still arrive for the client are dropped.</summary>
     public bool IsGone { get; private set; }
 
     public long UnsentBytes => _socketBytes + Output.Length;
@@ -273,14 +273,14 @@ internal sealed class RoutedClient : RouterEndpoint
         Review();
     }
 
-    /// <summary>Closes the connection at once.</summary>
+    /// <summary>Closes the client's connection without sending pending replies.</summary>
     public void Abort()
     {
         _socket?.Close();
         Forget();
     }
 
-    /// <summary>Queues the groups with which the input begins, and returns their length.</summary>
+    /// <summary>Queues the request groups at the start of the client's input, and returns their length in bytes.</summary>
     private int TakeGroups(ReadOnlySpan<byte> input)
     {
         var taken = 0;
@@ -303,7 +303,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     private void Take(in Arguments arguments)
     {
-        // A web page that posts to this port must execute nothing.
+        // Detect HTTP requests, so that a web page that posts to the router's port cannot execute commands.
         if (HttpRequestDetector.Begins(arguments[0]))
         {
             _takesNoRequests = true;

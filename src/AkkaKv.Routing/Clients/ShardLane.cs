@@ -17,7 +17,7 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
     private bool _isResubscribing;
     private bool _isAtReplica;
 
-    /// <summary>The run id of the master to which the last ready connection was lost; empty if it gave none.</summary>
+    /// <summary>The run id of the master to which the client's last ready connection was lost; empty if that master reported no run id.</summary>
     private string? _lostRunId;
 
     /// <summary>The connection of the client's last write to this shard.</summary>
@@ -32,12 +32,12 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
 
     public DedicatedConnection? Own { get; private set; }
 
-    /// <summary>The connection that has the requests in flight.</summary>
+    /// <summary>The connection that carries the client's in-flight requests to this shard.</summary>
     public MasterConnection? Current { get; private set; }
 
     public int InFlight { get; private set; }
 
-    /// <summary>When a request started waiting for a connection.</summary>
+    /// <summary>When the client's next request started waiting for a connection to this shard.</summary>
     public long? WaitingSinceMs { get; set; }
 
     /// <summary>Whether the last attempt to connect to this master failed.</summary>
@@ -50,7 +50,7 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
 
     private RouterLoop Loop => shard.Loop;
 
-    /// <summary>The back-off after a failed connection attempt does not apply to a new master.</summary>
+    /// <summary>Whether the back-off after a failed connection attempt is still running. It does not apply to a new master.</summary>
     private bool IsPausing => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
 
     /// <summary>Whether the next request must wait for the replies to requests in flight, either the client's or those that replay its state.</summary>
@@ -61,7 +61,7 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
         _ => false,
     });
 
-    /// <summary>The connection for the next request, unless <see cref="MustDrain"/>; null if there is none yet.</summary>
+    /// <summary>The connection for the client's next request to this shard, once <see cref="MustDrain"/> is false; null if no connection is ready yet.</summary>
     public MasterConnection? FindConnection(bool mayShare, bool writes)
     {
         if (!shard.TakesRequests)
@@ -89,7 +89,7 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
         return Own is { IsUsable: true } ? Own : null;
     }
 
-    /// <summary>Opens the client's own connection, unless it has one or must pause.</summary>
+    /// <summary>Opens the client's dedicated connection to the shard's master, unless one exists or the reconnect back-off is running.</summary>
     public void Connect()
     {
         if (Own is { RetiredUntilMs: null } || !shard.MayConnect)
@@ -126,7 +126,7 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
         connection.Await(request);
     }
 
-    /// <summary>A request was answered or lost.</summary>
+    /// <summary>Records that an in-flight request to this shard was answered or lost.</summary>
     public void OnSettled(Request request)
     {
         InFlight -= request.Count;
@@ -220,7 +220,7 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
         client.Lanes.OnEnded(connection);
     }
 
-    /// <summary>Closes the client's own connection, whose state is not needed any more.</summary>
+    /// <summary>Closes the client's dedicated connection to this shard, whose state is not needed any more.</summary>
     public void Disconnect()
     {
         var own = Own;

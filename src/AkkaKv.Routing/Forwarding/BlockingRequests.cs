@@ -21,7 +21,7 @@ internal static class BlockingRequests
         var (details, nowMs) = (request.EnsureDetails(), client.Loop.NowMs);
         var arguments = details.Resolved?.View ?? client.Loop.Requests.Parse(request);
 
-        // The master must count the writes that came on shared connections.
+        // For WAIT and WAITAOF, the master must also count the client's writes that came on shared connections.
         if (request.Command.Rule.To == RouteTo.WrittenShards && connection.IsTrusted)
         {
             connection.Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(client.Id)).View);

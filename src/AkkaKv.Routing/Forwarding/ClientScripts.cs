@@ -10,7 +10,7 @@ internal sealed class ClientScripts(RoutedClient client)
 {
     private RouterScripts Scripts => client.Loop.Common.Scripts;
 
-    /// <summary>Whether a script request must wait for all earlier requests: it may publish, or it names a script that one of them may define.</summary>
+    /// <summary>Whether a script request must wait for all earlier requests, because the script may publish or an earlier request may define it.</summary>
     public bool MustWait(Request request, ShardLane lane)
     {
         if (client.Lanes.InFlight == lane.InFlight)
@@ -24,7 +24,7 @@ internal sealed class ClientScripts(RoutedClient client)
             : Scripts.FindByText(arguments[1]) is { MayPublish: true };
     }
 
-    /// <summary>To be called before a request is written to a connection.</summary>
+    /// <summary>Makes sure that the master has the script that a request calls by digest. Call it before the request is written to the connection.</summary>
     public void Prepare(DedicatedConnection connection, RoutedCommand command, in Arguments arguments)
     {
         if (command.Action != RouterAction.NameScript)
@@ -51,7 +51,7 @@ internal sealed class ClientScripts(RoutedClient client)
             Scripts.Clear();
         }
 
-        // Without a lane the reply is the router's own, or merged. The router refuses before any master has checked the user's rights.
+        // A request without a lane got the router's own reply or a merged one. The router refuses requests before any master has checked the user's rights.
         var isUnchecked = request.Lane is null && (request.IsQueued || RouterErrors.IsError(reply));
         if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || isUnchecked)
         {
@@ -62,7 +62,7 @@ internal sealed class ClientScripts(RoutedClient client)
         Scripts.Add(client.Loop.Requests.Parse(request)[isLoaded ? 2 : 1], isLoaded);
     }
 
-    /// <summary>Masters load the router's scripts without an ACL check, so a user who may only run EVALSHA must not be able to add one.</summary>
+    /// <summary>Whether a reply may be an ACL denial. Masters load the router's scripts without an ACL check, so a user who may only run EVALSHA must not be able to add a script.</summary>
     private static bool MayBeDenied(ReadOnlySpan<byte> reply) =>
         reply.StartsWith("-NOPERM "u8) || reply.StartsWith("-NOAUTH "u8) || RouterErrors.HidesReply(reply) || reply.StartsWith("-ERR unknown "u8)
         || reply.StartsWith("-ERR Error compiling "u8) || RouterErrors.SaysNotExecuted(reply);

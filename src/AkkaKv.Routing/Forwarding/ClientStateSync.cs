@@ -19,13 +19,13 @@ internal sealed class ClientStateSync(RoutedClient client)
     private long _sinceMs;
     private bool _affectsMessages;
 
-    /// <summary>The request whose reply waits.</summary>
+    /// <summary>The state-changing request whose reply is held until the other shards have the change.</summary>
     public Request? Pending { get; private set; }
 
     /// <summary>Whether new push messages must follow the pending reply. Messages of ended subscriptions must precede it.</summary>
     public bool HoldsMessages { get; private set; }
 
-    /// <summary>Takes the reply to a request that may have changed the state, or to the EXEC of such requests.</summary>
+    /// <summary>Handles the reply to a request that may have changed the client's connection state, or to the EXEC of such requests.</summary>
     public void OnAnswered(Request request, DedicatedConnection origin)
     {
         (Pending, request.State, _sinceMs, _affectsMessages, HoldsMessages) = (request, RequestState.Syncing, client.Loop.NowMs, client.State.Listens, false);
@@ -52,7 +52,7 @@ internal sealed class ClientStateSync(RoutedClient client)
         client.State.LoginCount += mayLogIn ? 1 : 0;
         _affectsMessages |= client.State.Listens;
 
-        // The user that another master reported is out of date, and this master does not report the new one.
+        // The client's user as reported by another master is now out of date, and this master does not report the new user.
         if (mayLogIn && !origin.IsTrusted)
         {
             client.State.ForgetUser();
@@ -68,7 +68,7 @@ internal sealed class ClientStateSync(RoutedClient client)
         }
     }
 
-    /// <summary>Releases the reply if it need not wait any more.</summary>
+    /// <summary>Releases the held reply to a client state change, if it need not wait for other shards any more.</summary>
     public void Advance()
     {
         if (Pending is not { } request)
@@ -78,7 +78,7 @@ internal sealed class ClientStateSync(RoutedClient client)
 
         if (_asked is { State: ConnectionState.Closed })
         {
-            // The client's current user is unknown.
+            // Disconnect the client, because its current user is unknown.
             client.Dismiss(RouterErrorKind.StateLost);
         }
         else if (_asked is not null || (MustWaitForShards(request) && client.Lanes.All.Exists(IsBehind)))
@@ -134,7 +134,7 @@ internal sealed class ClientStateSync(RoutedClient client)
                 continue;
             }
 
-            // A master that is down would keep the old state for as long as it does not answer.
+            // A master that is down would keep the client's old connection state for as long as it does not answer.
             if (!lane.Shard.IsUp || own.RetiredUntilMs is not null)
             {
                 own.Close();

@@ -22,7 +22,7 @@ internal sealed class ClientTransactions(RoutedClient client)
 
     public long Bytes => Open?.Log.Length ?? 0;
 
-    /// <summary>Records a request, in the client's order. Returns an error if it cannot be part of the open transaction.</summary>
+    /// <summary>Records a request in the client's transaction state, in the client's order. Returns an error if the request cannot be part of the open transaction.</summary>
     public RouterError? Plan(Request request)
     {
         var action = request.Command.Action;
@@ -70,7 +70,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         return null;
     }
 
-    /// <summary>The slot of the first key of this request or, for MULTI, of its transaction, as far as that has arrived.</summary>
+    /// <summary>The slot of a request's first key or, for MULTI, of the first key among the transaction's commands that have arrived.</summary>
     public static int FindNextSlot(Request request)
     {
         var isInTransaction = request.Command.Action == RouterAction.Multi;
@@ -185,7 +185,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         }
     }
 
-    /// <summary>A watch is lost when its slot moves, even if it comes back.</summary>
+    /// <summary>Checks whether the client's WATCH is still valid. A watch is lost when its slot moves, even if the slot comes back.</summary>
     public void Review()
     {
         if (Watch is { Slot: >= 0 } watch && client.Loop.Shards.OwnerOf(watch.Slot) != watch.Connection.Shard)
@@ -205,7 +205,7 @@ internal sealed class ClientTransactions(RoutedClient client)
 
     private RouterError? FindRefusal(RoutedTransaction open, Request request, in Arguments arguments)
     {
-        // With several confirmations, Redis's own reply to EXEC is not valid RESP.
+        // A subscription command with several confirmations makes Redis's own reply to EXEC invalid RESP.
         var action = request.Command.Action;
         if (action is RouterAction.ReplyMode or RouterAction.Replication || (action == RouterAction.Subscription && arguments.Count != 2))
         {
@@ -284,14 +284,14 @@ internal sealed class ClientTransactions(RoutedClient client)
             }
         }
 
-        // A leftover WATCH would abort a later transaction on that connection.
+        // A leftover WATCH would abort a later transaction on the same connection to the master.
         if (transaction.Watch is { } watch && (!isOverAtMaster || watch.Connection != transaction.Connection))
         {
             Unwatch(watch);
         }
     }
 
-    /// <summary>Returns whether there was a watch.</summary>
+    /// <summary>Ends a client's WATCH. Returns whether there was a watch to end.</summary>
     private static bool Unwatch(Watch? watch)
     {
         if (watch?.Connection is { State: ConnectionState.Ready, OpenTransaction: null } connection)

@@ -26,7 +26,7 @@ internal sealed class FanOut(RoutedClient client)
         _ => false,
     };
 
-    /// <summary>The request's parts, by the present slot map. Those that are answered stay as they are.</summary>
+    /// <summary>Splits a request into one part per shard, by the current slot map. Parts that are already answered stay as they are.</summary>
     public List<Request> MakeParts(Request request)
     {
         var details = request.EnsureDetails();
@@ -117,7 +117,7 @@ internal sealed class FanOut(RoutedClient client)
         _ => null,
     };
 
-    /// <summary>Shards may be added or removed while a request waits. A shard that has answered is not asked again.</summary>
+    /// <summary>Chooses the shards that get a part of the request. Shards may be added or removed while a request waits; a shard that has answered is not asked again.</summary>
     private void ChooseShards(Request request, List<Request> parts)
     {
         var wanted = Shards.All.Where(shard => request.Command.Rule.To switch
@@ -145,7 +145,7 @@ internal sealed class FanOut(RoutedClient client)
         }
     }
 
-    /// <summary>Each shard gets its keys, each with the arguments up to the next key, and the arguments that follow all keys.</summary>
+    /// <summary>Splits a multi-key request by shard. Each shard gets its keys, each with the arguments up to the next key, and the arguments that follow all keys.</summary>
     private void Split(Request request, List<int>? keyIndexes)
     {
         var arguments = Pool.Parse(request);

@@ -28,7 +28,7 @@ internal sealed class Forwarder
     private DedicatedConnection? _checking;
     private long _sentByVersion;
 
-    /// <summary>Whether a write with keys may be in flight.</summary>
+    /// <summary>Whether the client may have a write with keys in flight.</summary>
     private bool _hasSentKeys;
     private long _pausedUntilMs = long.MinValue;
     private long _unblockAtMs = long.MinValue;
@@ -52,7 +52,7 @@ internal sealed class Forwarder
 
     public FanOut FanOut { get; }
 
-    /// <summary>A request was refused or lost. Nothing is sent until <see cref="RequestRecovery"/> has run.</summary>
+    /// <summary>Whether a request of the client was refused or lost. Nothing is sent until <see cref="RequestRecovery"/> has run.</summary>
     public bool NeedsRecovery { get; set; }
 
     private ClientLanes Lanes => _client.Lanes;
@@ -136,7 +136,7 @@ internal sealed class Forwarder
         _loop.ReviewAtTick(_client);
     }
 
-    /// <summary>Returns false if the request must wait, and all later ones with it.</summary>
+    /// <summary>Tries to send a request to its master. Returns false if the request must wait, and all later requests with it.</summary>
     private bool TrySend(Request request)
     {
         // Routed by a new slot map, a request could overtake one that the slot's former owner is about to refuse.
@@ -244,17 +244,12 @@ internal sealed class Forwarder
         return action is RouterAction.Replication or RouterAction.FlushScripts || (to != RouteTo.SplitKeys && FanOut.Applies(request));
     }
 
-    /// <summary>
-    /// Whether later requests depend on this one's reply. A request for several slots is refused as a whole when one of them moves, while the others are still
-    /// served.
-    /// </summary>
+    /// <summary>Whether later requests must wait for this request's reply. A request for several slots is refused as a whole when one of the slots moves, while the other slots are still served.</summary>
     private bool IsBarrier(Request request) => request.Transaction is not null
         ? request.TransactionOffset == 0 && !Transactions.MayPipeline
         : request.Slot == Request.SeveralSlots && _loop.Shards.AreSlotsMoving;
 
-    /// <summary>
-    /// A slot's new owner may refuse this request, then learn of the move and execute the next. This request could then not be retried in order.
-    /// </summary>
+    /// <summary>Whether a request's slot has just moved. The new owner may refuse the request, then learn of the move and execute the next, so that the first could not be retried in order.</summary>
     private bool MayComeTooEarly(Request request) => !request.IsQueued && _loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
 
     private bool TrySendWhole(Request request)
@@ -288,7 +283,7 @@ internal sealed class Forwarder
         return _sender.TrySend(request, lane, connection);
     }
 
-    /// <summary>No part is sent until all can be, so a shard that is down leaves the others unchanged.</summary>
+    /// <summary>Tries to send the parts of a request for several shards. No part is sent until all can be, so a shard that is down leaves the others unchanged.</summary>
     private bool TrySendParts(Request request)
     {
         var parts = FanOut.MakeParts(request);
@@ -410,7 +405,7 @@ internal sealed class Forwarder
         return false;
     }
 
-    /// <summary>Handles a request without a connection. Returns true if it has timed out and been answered.</summary>
+    /// <summary>Handles a request for which no connection to a master is available. Returns true if the request has timed out and been answered.</summary>
     private bool WaitOrGiveUp(Request request, ShardLane? lane)
     {
         var sinceMs = Math.Max(request.ArrivedAtNanoseconds / 1_000_000, lane is null ? long.MinValue : lane.WaitingSinceMs ??= _loop.NowMs);
@@ -429,7 +424,7 @@ internal sealed class Forwarder
             return false;
         }
 
-        // Giving up may drop later requests.
+        // Giving up on a request may also drop the client's later requests.
         if (Lanes.InFlight > 0 && request.Command.Rule.To == RouteTo.Router)
         {
             return false;

@@ -15,7 +15,7 @@ internal static class MsetexArguments
     /// <summary>The index of the argument after the last value. The key count is valid, because the request's keys were found.</summary>
     public static int End(in Arguments request) => DecimalNumber.TryParse(request[1], out long count) ? FirstKey + ((int)count * 2) : request.Count;
 
-    /// <summary>NX and XX decide for all keys at once, which no single shard can. A malformed request is not split either.</summary>
+    /// <summary>Whether an MSETEX may be split over shards. Not with NX or XX, which decide for all keys at once, and not if it is malformed.</summary>
     public static bool MaySplit(in Arguments request) =>
         End(request) <= request.Count && StringOptions.TryParseMultiSet(request, End(request), mixesTimes: false, out var options)
         && !options.Has(StringFlags.IfAbsent | StringFlags.IfPresent);

@@ -11,14 +11,14 @@ internal sealed class ReplyHandler(RoutedClient client)
     /// <summary>Up to this size a reply is passed on only when it is whole, so that a lost connection does not cut it off.</summary>
     private const int WholeReplyMax = 64 * 1024;
 
-    /// <summary>A buffered reply must fit into one array.</summary>
+    /// <summary>The maximum size of a buffered reply in bytes, which must fit into one array.</summary>
     private const int BufferedMax = 2_000_000_000;
 
     public ReadOnlySpan<byte> NullArray => client.State.IsResp3 ? "_\r\n"u8 : "*-1\r\n"u8;
 
     private RequestQueue Queue => client.Queue;
 
-    /// <summary>A piece of a request's reply has come.</summary>
+    /// <summary>Handles a piece of a master's reply to a request.</summary>
     public void OnReply(MasterConnection connection, Request request, ReadOnlySpan<byte> piece, bool isComplete)
     {
         if (client.IsGone)
@@ -35,7 +35,7 @@ internal sealed class ReplyHandler(RoutedClient client)
         var isPassedOn = request == Queue.Head && request is { Command.Action: RouterAction.None, Transaction: null, IsMuted: false };
         if (isPassedOn && isComplete && request.Reply.Length == 0 && (request.IsStreaming || piece[0] != '-'))
         {
-            // The usual case needs no copy.
+            // In the usual case the reply is written straight to the client's output, without buffering.
             client.Output.Write(piece);
             OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : piece.Length);
             request.State = RequestState.Answered;
@@ -62,7 +62,7 @@ internal sealed class ReplyHandler(RoutedClient client)
         }
     }
 
-    /// <summary>All replies of the group at the head of the queue have come. None is an error, and none is longer than <paramref name="longest"/>.</summary>
+    /// <summary>Handles the replies to all requests of the group at the head of the queue. No reply is an error, or longer than <paramref name="longest"/>.</summary>
     public void OnGroupReplies(MasterConnection connection, Request group, ReadOnlySpan<byte> replies, int longest)
     {
         if (client.IsGone)
@@ -77,7 +77,7 @@ internal sealed class ReplyHandler(RoutedClient client)
         RemoveHead();
     }
 
-    /// <summary>The connection has ended without the whole reply.</summary>
+    /// <summary>Handles a request whose connection to the master ended before the whole reply arrived.</summary>
     public void OnLost(Request request)
     {
         if (client.IsGone)
@@ -119,7 +119,7 @@ internal sealed class ReplyHandler(RoutedClient client)
         Push(message, last);
     }
 
-    /// <summary>The router answers a request itself.</summary>
+    /// <summary>Answers a request with a reply that the router has generated itself.</summary>
     public void Answer(Request request, ReadOnlySpan<byte> reply)
     {
         Queue.ClearReply(request);
@@ -134,7 +134,7 @@ internal sealed class ReplyHandler(RoutedClient client)
         Answer(request, error.Reply);
     }
 
-    /// <summary>The request's reply is final.</summary>
+    /// <summary>Completes a request whose reply is final.</summary>
     public void Finish(Request request, DedicatedConnection? origin)
     {
         request.State = RequestState.Answered;
@@ -232,7 +232,7 @@ internal sealed class ReplyHandler(RoutedClient client)
             return;
         }
 
-        // The router no longer knows the connection's state.
+        // After this error the router no longer knows the state of the client's connection at the master.
         if (own is not null && RouterErrors.HidesReply(reply) && ConcernsConnection(request))
         {
             request.State = RequestState.Lost;

@@ -17,7 +17,7 @@ internal sealed class RequestRecovery(RoutedClient client)
     /// <summary>Retry limit for a read that keeps losing its connection: the read itself may be crashing the masters.</summary>
     private const int TimesLostMax = 3;
 
-    /// <summary>A blocking request that was refused only after this long had been accepted, so its earlier refusals do not count.</summary>
+    /// <summary>A blocking request that a master refuses only after this long had first been accepted, so its earlier refusals do not count.</summary>
     private const long AcceptedAfterMs = 500;
 
     private readonly Dictionary<ShardLane, LaneHistory> _lanes = [];
@@ -30,7 +30,7 @@ internal sealed class RequestRecovery(RoutedClient client)
         ? !request.IsQueued && (transaction.Effects & ~RequestEffects.Reads) != 0
         : request.Command.MayWrite;
 
-    /// <summary>Returns whether a request was refused before, so that its repetition should pause.</summary>
+    /// <summary>Retries or fails the client's refused and lost requests. Returns whether a request had been refused before, so that its retry should be delayed.</summary>
     public bool Run()
     {
         var sent = ListSent();
@@ -104,7 +104,7 @@ internal sealed class RequestRecovery(RoutedClient client)
         return overtaken;
     }
 
-    /// <summary>Returns false if the outcome can be signalled only by closing the client's connection.</summary>
+    /// <summary>Decides whether to retry or fail one request. Returns false if the outcome can be signalled only by closing the client's connection.</summary>
     private bool Decide(Request request, bool isOvertaken)
     {
         if (request.Transaction is { } transaction)
@@ -209,7 +209,7 @@ internal sealed class RequestRecovery(RoutedClient client)
 
         if (request.State == RequestState.Lost)
         {
-            // A library runs a transaction again after a disconnect, so one that must not run twice gets an error.
+            // A client library reruns a transaction after a disconnect, so a transaction that must not run twice gets an error instead.
             if (transaction.StateChanges is not null
                 || (MayWrite(request) && (transaction.Effects & RequestEffects.Unrepeatable) != RequestEffects.Unrepeatable))
             {
@@ -272,7 +272,7 @@ internal sealed class RequestRecovery(RoutedClient client)
 
     private LaneHistory HistoryOf(ShardLane lane) => _lanes.TryGetValue(lane, out var history) ? history : _lanes[lane] = new LaneHistory();
 
-    /// <summary>For one lane: the writes after the current request, and the earlier requests that are retried.</summary>
+    /// <summary>Recovery's record for one shard: the client's writes after the current request, and the earlier requests that are retried.</summary>
     private sealed class LaneHistory
     {
         public bool HasWrite { get; set; }

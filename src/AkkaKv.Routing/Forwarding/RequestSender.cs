@@ -28,7 +28,7 @@ internal sealed class RequestSender(RoutedClient client)
         return true;
     }
 
-    /// <summary>Returns false if the client's requests in flight must be answered first.</summary>
+    /// <summary>Sends a request on a connection to its master. Returns false if the client's in-flight requests must be answered first.</summary>
     public bool TrySend(Request request, ShardLane lane, MasterConnection connection)
     {
         request.FramesLeft = 1;

@@ -11,7 +11,7 @@ internal sealed class Watch(DedicatedConnection connection, int slot)
 
     public int Slot => slot;
 
-    /// <summary>Once true, EXEC answers as if a key had changed.</summary>
+    /// <summary>Whether the WATCH was lost, so that EXEC answers as if a watched key had changed.</summary>
     public bool IsLost { get; set; }
 }
 
@@ -20,7 +20,7 @@ internal sealed class RoutedTransaction(Watch? watch)
 {
     public Watch? Watch => watch;
 
-    /// <summary>Its MULTI and its commands, in RESP.</summary>
+    /// <summary>The transaction's MULTI and queued commands, in RESP.</summary>
     public ByteBuffer Log { get; } = new();
 
     public int CommandCount { get; set; }
@@ -28,23 +28,23 @@ internal sealed class RoutedTransaction(Watch? watch)
     /// <summary>The commands that change the client's state, by their index in EXEC's reply.</summary>
     public List<(int Index, OwnedArguments Request)>? StateChanges { get; set; }
 
-    /// <summary>The slot of its keys so far.</summary>
+    /// <summary>The hash slot of the transaction's keys so far.</summary>
     public int Slot { get; set; } = watch?.Slot ?? Request.NoSlot;
 
-    /// <summary>The slot of a key that is still to be queued.</summary>
+    /// <summary>The hash slot of a key that is still to be queued in the transaction.</summary>
     public int ExpectedSlot { get; set; } = Request.NoSlot;
 
-    /// <summary>The connection that it was last queued on.</summary>
+    /// <summary>The connection to a master on which the transaction was last queued.</summary>
     public DedicatedConnection? Connection { get; set; }
 
-    /// <summary>CLIENT CACHING was given before its MULTI.</summary>
+    /// <summary>Whether CLIENT CACHING was given before the transaction's MULTI.</summary>
     public bool HasCaching { get; set; }
 
     public RequestEffects Effects { get; set; }
 
-    /// <summary>The client has read an error for one of its commands, so EXEC must not run it.</summary>
+    /// <summary>Whether the client has read an error for one of the transaction's commands, so that EXEC must not run the transaction.</summary>
     public bool IsBroken { get; set; }
 
-    /// <summary>The current connection has not seen that error, so its master would not abort EXEC.</summary>
+    /// <summary>Whether a command of the transaction failed on an earlier connection, so that the current connection's master would not abort EXEC.</summary>
     public bool IsBrokenElsewhere { get; set; }
 }

@@ -11,7 +11,7 @@ internal sealed class RouterScript(byte[] text, string digest)
 
     public string Digest => digest;
 
-    /// <summary>Whether its text names PUBLISH or SPUBLISH.</summary>
+    /// <summary>Whether the script's source mentions PUBLISH or SPUBLISH.</summary>
     public bool MayPublish { get; } = Encoding.Latin1.GetString(text).Contains("publish", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The script's node in the LRU list of EVAL scripts; null after SCRIPT LOAD, whose scripts Redis never evicts either.</summary>
@@ -21,7 +21,7 @@ internal sealed class RouterScript(byte[] text, string digest)
 /// <summary>The scripts that the router's clients have sent, so that EVALSHA works at every shard and after a failover. Thread-safe.</summary>
 internal sealed class RouterScripts
 {
-    /// <summary>Redis 8 keeps 500 scripts of EVAL.</summary>
+    /// <summary>The maximum number of EVAL scripts that the router keeps; Redis 8 keeps 500.</summary>
     private const int EvaluatedMax = 1_000;
 
     private const long BytesMax = 64 * 1024 * 1024;

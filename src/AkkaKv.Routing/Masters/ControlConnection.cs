@@ -35,7 +35,7 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         _activity.Clear();
     }
 
-    /// <summary>Asks for a report unless there is a recent one. Returns whether one is awaited.</summary>
+    /// <summary>Asks the master for its status report unless there is a recent one. Returns whether a report is awaited.</summary>
     public bool Refresh()
     {
         if (!IsTrusted || Loop.NowMs - _reportedAtMs < ReportAgeMaxMs)

@@ -60,7 +60,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     public bool IsIdle => _awaited.Count == 0;
 
-    /// <summary>The client's request that the next reply is for; null if it is for the router, or none is due.</summary>
+    /// <summary>The client request that the master's next reply answers; null if that reply is for the router itself, or no reply is due.</summary>
     public Request? NextAwaited => _awaited.TryPeek(out var next) ? next.Request : null;
 
     /// <summary>The bytes to send with the next flush.</summary>
@@ -70,7 +70,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     protected RouterLoop Loop => shard.Loop;
 
-    /// <summary>The id that the master is to give the connection.</summary>
+    /// <summary>The client id that the master is to give this connection.</summary>
     protected abstract long Id { get; }
 
     /// <summary>The client's address, the router's, and the client's age in ms. Empty addresses mark a shared connection.</summary>
@@ -78,22 +78,22 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     protected virtual bool OffersProof => !shard.RejectsProof;
 
-    /// <summary>Begins to connect.</summary>
+    /// <summary>Begins to connect to the master.</summary>
     public void Open(IRouterSocket? beside = null)
     {
         shard.Add(this);
         Loop.Host.Connect(address, this, beside);
     }
 
-    /// <summary>A client's request has been written to <see cref="Output"/>.</summary>
+    /// <summary>Registers a client request that has been written to <see cref="Output"/>, so that its reply is awaited.</summary>
     public void Await(Request request)
     {
         _awaited.Enqueue(new AwaitedReply(request, null, 0));
         Schedule();
     }
 
-    /// <summary>Sends a request of the router's own.</summary>
-    /// <param name="request">The request.</param>
+    /// <summary>Sends the master a request that the router itself has generated.</summary>
+    /// <param name="request">The command and arguments to send to the master.</param>
     /// <param name="onReply">Gets the reply, or the last of its frames; it is not called if the connection ends first.</param>
     /// <param name="frames">The number of RESP values in the reply, unless the first is an error.</param>
     public void Ask(in Arguments request, Action<RespValue>? onReply = null, int frames = 1)
@@ -104,7 +104,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         Schedule();
     }
 
-    /// <summary>Stops accepting requests, and closes once those in flight are answered.</summary>
+    /// <summary>Stops accepting requests on this connection to a master, and closes it once the in-flight requests are answered.</summary>
     public void Retire(long untilMs)
     {
         RetiredUntilMs ??= untilMs;
@@ -226,7 +226,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     {
     }
 
-    /// <summary>Sends the state that the connection needs. It is ready when all of that is answered.</summary>
+    /// <summary>Sends the master the connection state that later requests need. The connection is ready when all of that is answered.</summary>
     protected abstract void Introduce();
 
     protected virtual void OnTrusted(bool wasDismissed, bool isReplica)
@@ -243,7 +243,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Returns true if the complete value is a push message, and has been handled.</summary>
     protected virtual bool TryTakePush(ReadOnlySpan<byte> frame) => false;
 
-    /// <summary>Returns false, and consumes nothing, unless it is the group's turn and all its replies are here without an error.</summary>
+    /// <summary>Answers a whole request group from the received bytes. Returns false, and consumes nothing, unless it is the group's turn and all its replies have arrived without an error.</summary>
     private bool TryAnswerGroup(Request group, ReadOnlySpan<byte> bytes, ref int position)
     {
         var client = group.Lane!.Client;
@@ -376,7 +376,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
                 return;
             }
 
-            // The connection's state is sent without waiting. If the proof fails, those requests fail too, and the connection is closed.
+            // The connection's state is sent without waiting for the reply to the router's proof of the secret. If the proof fails, those requests fail too, and the connection is closed.
             Ask(trust.View, OnProofAnswered);
         }
 

@@ -4,11 +4,11 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Routing.Masters;
 
 /// <summary>The masters' settings that the router applies to its clients.</summary>
-/// <param name="IdleTimeoutSeconds"><c>timeout</c>.</param>
-/// <param name="BulkLengthMax"><c>proto-max-bulk-len</c>.</param>
-/// <param name="InputBytesMax"><c>client-query-buffer-limit</c>.</param>
-/// <param name="Normal"><c>client-output-buffer-limit normal</c>.</param>
-/// <param name="PubSub"><c>client-output-buffer-limit pubsub</c>.</param>
+/// <param name="IdleTimeoutSeconds">The masters' <c>timeout</c> setting: seconds after which an idle client is disconnected.</param>
+/// <param name="BulkLengthMax">The masters' <c>proto-max-bulk-len</c> setting: the maximum size of one argument.</param>
+/// <param name="InputBytesMax">The masters' <c>client-query-buffer-limit</c> setting: the maximum size of a client's unprocessed input.</param>
+/// <param name="Normal">The output limit for normal clients (<c>client-output-buffer-limit normal</c>).</param>
+/// <param name="PubSub">The output limit for subscribers (<c>client-output-buffer-limit pubsub</c>).</param>
 /// <param name="HasKeyRules">Whether some user may use some keys but not others.</param>
 internal sealed record MasterSettings(
     long IdleTimeoutSeconds, long BulkLengthMax, long InputBytesMax, ClientOutputLimit Normal, ClientOutputLimit PubSub, bool HasKeyRules)

@@ -5,10 +5,10 @@ namespace AkkaKv.Routing.Masters;
 /// <summary>A shard as one loop sees it: its master, whether that can be reached, and the connections to it.</summary>
 internal sealed class RoutedShard(RouterLoop loop, int index)
 {
-    /// <summary>The pause between attempts to connect.</summary>
+    /// <summary>The pause between attempts to connect to a shard's master, in milliseconds.</summary>
     public const long ReconnectMs = 40;
 
-    /// <summary>Limit on shared connections. If every client logs in as a different user, they would only use up the master's client limit.</summary>
+    /// <summary>The maximum number of shared connections to one master. If every client logs in as a different user, more would only use up the master's client limit.</summary>
     private const int SharedMax = 512;
 
     /// <summary>How long requests wait for the subscribers to arrive at a new master.</summary>
@@ -51,7 +51,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public ControlConnection? Control { get; private set; }
 
-    /// <summary>The last report of this or a former master.</summary>
+    /// <summary>The last serving state reported by the shard's current or former master.</summary>
     public MasterServingState Condition { get; set; }
 
     /// <summary>The master has a different secret, so the router treats it like a plain Redis server.</summary>
@@ -68,10 +68,10 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public bool IsHandingOver => loop.NowMs < _handoverUntilMs;
 
-    /// <summary>Whether the master is so new that requests wait for the subscribers.</summary>
+    /// <summary>Whether the shard's master is so new that requests are held until the subscribers have resubscribed there.</summary>
     public bool AwaitsSubscribers => loop.NowMs < _resubscribeUntilMs;
 
-    /// <summary>False while requests are held for a handover, or for subscribers that would miss their messages.</summary>
+    /// <summary>Whether requests may be sent to the shard. False while they are held for a handover, or for subscribers that would miss their messages.</summary>
     public bool TakesRequests => !IsHandingOver && (!AwaitsSubscribers || !loop.Common.IsResubscribing);
 
     public void Update(MasterAddress? master, bool isReportedDown, bool hasSlots, bool isInUse)
@@ -146,7 +146,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         (RejectsProof, _proofRetryAtMs) = (true, loop.NowMs + ProofRetryMs);
     }
 
-    /// <summary>The master trusts new connections again. Clients keep their existing connections.</summary>
+    /// <summary>Called when the master accepts the router's secret again on new connections. Clients keep their existing connections.</summary>
     public void OnProofAccepted()
     {
         RejectsProof = false;
@@ -197,7 +197,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         }
     }
 
-    /// <summary>Returns whether further ticks are needed.</summary>
+    /// <summary>Runs the shard's timers. Returns whether further ticks are needed.</summary>
     public bool Tick()
     {
         if (Master is not null && loop.NowMs - _unusedSinceMs >= LingerMs)
@@ -225,7 +225,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         return _hasRetired || (Master is not null && (Control is null || !IsInUse));
     }
 
-    /// <summary>Returns whether shared connections are left.</summary>
+    /// <summary>Does the periodic maintenance of the shard's connections. Returns whether any shared connections remain.</summary>
     public bool Cron(bool hasClients)
     {
         if (hasClients && Control is { IsIdle: true } control)

@@ -11,17 +11,17 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
 
     private readonly List<RoutedShard> _shards = [];
 
-    /// <summary>For each slot, until when it counts as just moved. Null until one moves.</summary>
+    /// <summary>For each slot, the time until which it counts as just moved. Null until a slot moves.</summary>
     private long[]? _arrivesUntilMs;
     private long _anyArrivesUntilMs = long.MinValue;
 
-    /// <summary>Whether keys belong to slots.</summary>
+    /// <summary>Whether the cluster is sharded, so that keys belong to hash slots.</summary>
     public bool HasSlots => hasSlots;
 
-    /// <summary>Null without slots, and until one is known.</summary>
+    /// <summary>The slot map; null in a cluster without slots, and until a map is known.</summary>
     public SlotMap? Map { get; private set; }
 
-    /// <summary>Changes whenever a slot gets another owner, or a move begins or ends.</summary>
+    /// <summary>A counter that changes whenever a slot gets another owner, or a slot move begins or ends.</summary>
     public long Version { get; private set; }
 
     public bool AreSlotsMoving => Map is { Moves.Count: > 0 };
@@ -37,7 +37,7 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
     /// <summary>The owner of a slot. An unassigned slot goes to the first shard, which replies with the error.</summary>
     public RoutedShard OwnerOf(int slot) => _shards[Map is { } map ? Math.Max(0, map.IndexOfOwner(slot)) : 0];
 
-    /// <summary>Whether the owner of a slot, or of any of several, may not know yet that it has it.</summary>
+    /// <summary>Whether a slot has moved so recently that its new owner may not know of the move yet. For a request with several slots, whether any slot has.</summary>
     public bool HasJustMoved(int slot) =>
         loop.NowMs < _anyArrivesUntilMs && (slot == Request.SeveralSlots || (slot >= 0 && loop.NowMs < _arrivesUntilMs![slot]));
 

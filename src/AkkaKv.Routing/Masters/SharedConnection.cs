@@ -4,17 +4,14 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Masters;
 
 /// <summary>The connection state that a plain request depends on. Clients with equal identities can share a connection.</summary>
-/// <param name="User">The user's name.</param>
+/// <param name="User">The name of the ACL user that the clients are logged in as.</param>
 /// <param name="HasPassword">Whether the login needed a password.</param>
-/// <param name="IsResp3">The protocol.</param>
-/// <param name="Database">The argument of SELECT.</param>
-/// <param name="IsNoTouch">CLIENT NO-TOUCH.</param>
+/// <param name="IsResp3">Whether the clients use RESP3 rather than RESP2.</param>
+/// <param name="Database">The clients' selected database, as the argument of SELECT.</param>
+/// <param name="IsNoTouch">Whether the clients have turned on CLIENT NO-TOUCH.</param>
 internal sealed record SharedIdentity(string User, bool HasPassword, bool IsResp3, string Database, bool IsNoTouch);
 
-/// <summary>
-/// Carries the plain requests of many clients, so that the master reads and answers them in batches. Each client has logged in on a connection of its own.
-/// Reads and writes have separate ones, because a write that the master holds back also holds all requests behind it.
-/// </summary>
+/// <summary>A connection to a master that carries the plain requests of many clients, so that the master reads and answers them in batches. Each client has logged in on a dedicated connection. Reads and writes use separate shared connections, because a write that the master holds back also holds all requests behind it.</summary>
 internal sealed class SharedConnection(RoutedShard shard, MasterAddress address, SharedIdentity identity, bool carriesWrites) : MasterConnection(shard, address)
 {
     /// <summary>After a shared connection's setup has failed, clients use their own connections for this long.</summary>

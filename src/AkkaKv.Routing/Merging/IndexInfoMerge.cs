@@ -11,7 +11,7 @@ namespace AkkaKv.Routing.Merging;
 /// </summary>
 internal static class IndexInfoMerge
 {
-    /// <summary>The entries with nested figures. Other nested entries are the index definition, in which any word may be a user-chosen name.</summary>
+    /// <summary>The FT.INFO entries that contain nested statistics. Other nested entries are the index definition, in which any word may be a user-chosen name.</summary>
     private static readonly string[] Nested = ["cursor_stats", "Index Errors"];
 
     private static readonly string[] Defining = ["index_name", "index_options", "index_definition", "attributes", "stopwords_list"];
@@ -79,7 +79,7 @@ internal static class IndexInfoMerge
         }
     }
 
-    /// <summary>The content of a string or a number.</summary>
+    /// <summary>The content of a RESP string or number, without its framing.</summary>
     private static ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> value) =>
         value is [(byte)'$', not (byte)'-', ..] ? value[(value.IndexOf((byte)'\n') + 1)..^2] : value[1..^2];
 

@@ -14,7 +14,7 @@ internal static class InfoMerge
     /// <summary>The suffix of a field that shows another field's size in human-readable form.</summary>
     private const string Human = "_human";
 
-    /// <summary>The name of each module's line. Masters add a number to it, which clients do not get.</summary>
+    /// <summary>The field name of each module's line in INFO. Masters add a number to the name, which clients do not get.</summary>
     private const string Module = "module";
 
     private static readonly FrozenSet<string> Summed = (
@@ -71,7 +71,7 @@ internal static class InfoMerge
     private static bool IsNumbered(string name, string prefix) =>
         name.StartsWith(prefix, StringComparison.Ordinal) && name.Length > prefix.Length && !name.AsSpan(prefix.Length).ContainsAnyExceptInRange('0', '9');
 
-    /// <summary>Null: the field is not summed up.</summary>
+    /// <summary>The sum of an INFO field over all masters; null if the field is not additive.</summary>
     private static string? SumOf(string name, Dictionary<string, string>[] fields)
     {
         var isHuman = name.EndsWith(Human, StringComparison.Ordinal);

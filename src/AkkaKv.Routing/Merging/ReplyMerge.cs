@@ -15,10 +15,10 @@ internal static class ReplyMerge
     private static readonly string[] ReasonEnds = [". Nothing was", "; nothing was", "; the command was not", ", the command was not", "\r\n"];
 
     /// <summary>Writes the reply to a request whose parts are all answered.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="arguments">Its arguments.</param>
+    /// <param name="request">The client request whose parts have all been answered.</param>
+    /// <param name="arguments">The arguments of the client's request.</param>
     /// <param name="shardCount">How many shards have slots.</param>
-    /// <param name="output">Receives the reply.</param>
+    /// <param name="output">Receives the merged reply.</param>
     public static void Write(Request request, in Arguments arguments, int shardCount, ByteBuffer output)
     {
         var (parts, by) = (request.Details!.Parts!, request.Command.Rule.Merge);

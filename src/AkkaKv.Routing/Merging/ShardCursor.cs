@@ -46,7 +46,7 @@ internal readonly record struct ShardCursor(int Shard, int Era, ulong Position)
         return Era == EraOf(map) ? null : new ShardCursor(-1, EraOf(map), 0).NextShard(map);
     }
 
-    /// <summary>Never 0, so that only the initial cursor is 0.</summary>
+    /// <summary>A short, nonzero tag of the slot map's version for a SCAN cursor, so that only the initial cursor is 0.</summary>
     private static int EraOf(SlotMap map) => 1 + (int)(map.Version % ((1 << EraBits) - 1));
 
     private ulong ToNumber() => (Position << (ShardBits + EraBits)) | ((ulong)Era << ShardBits) | (uint)Shard;
@@ -54,7 +54,7 @@ internal readonly record struct ShardCursor(int Shard, int Era, ulong Position)
     /// <summary>Writes a shard's SCAN reply with its cursor replaced by the cursor over all shards.</summary>
     public void WriteReply(ReadOnlySpan<byte> reply, SlotMap map, ByteBuffer output)
     {
-        // *2, then the cursor as a string, then the keys.
+        // A SCAN reply is *2, then the cursor as a string, then the keys.
         var scanner = new ReplyScanner();
         var start = reply.IndexOf((byte)'\n') + 1;
         var end = start;

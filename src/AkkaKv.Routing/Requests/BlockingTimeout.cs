@@ -9,7 +9,7 @@ namespace AkkaKv.Routing.Requests;
 /// <summary>Reads and rewrites the timeout of a blocking request, so that it can resume at the next master with the remaining time.</summary>
 internal static class BlockingTimeout
 {
-    /// <summary>The request blocks indefinitely, or has no valid timeout.</summary>
+    /// <summary>The deadline of a request that blocks indefinitely, or has no valid timeout.</summary>
     public const long Endless = long.MaxValue;
 
     /// <summary>The smallest remaining timeout, because zero would block indefinitely.</summary>
@@ -31,7 +31,7 @@ internal static class BlockingTimeout
     /// <summary>Writes the request with its remaining timeout.</summary>
     public static void WriteRest(IBufferWriter<byte> output, in Arguments request, long leftMs) => RequestWriter.Write(output, WithRest(request, leftMs).View);
 
-    /// <summary>The request with its remaining timeout.</summary>
+    /// <summary>A copy of a blocking request with its timeout replaced by the remaining time.</summary>
     public static OwnedArguments WithRest(in Arguments request, long leftMs)
     {
         var position = TimeoutIndex(request, out var unitMs);

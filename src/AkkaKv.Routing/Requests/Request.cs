@@ -21,30 +21,30 @@ internal enum RequestState
     /// <summary>The node refused the request without executing it; another master may accept it.</summary>
     Refused,
 
-    /// <summary>The connection ended before the reply.</summary>
+    /// <summary>The connection to the master ended before the request's reply arrived.</summary>
     Lost,
     Answered,
 }
 
 /// <summary>A client's request from its arrival until its reply has left, or one shard's part of such a request. Instances are reused.</summary>
-/// <param name="isForGroups">Whether it keeps a buffer for a <see cref="RequestGroup"/>.</param>
+/// <param name="isForGroups">Whether the request object keeps a buffer large enough for a <see cref="RequestGroup"/>.</param>
 internal sealed class Request(bool isForGroups = false)
 {
     public const int NoSlot = -1;
     public const int SeveralSlots = -2;
 
-    /// <summary>The memory of an instance without its buffers' contents; an estimate.</summary>
+    /// <summary>The estimated memory of a request object in bytes, without its buffers' contents.</summary>
     public const int Overhead = 256;
 
-    /// <summary>Incremented at each reuse of this instance.</summary>
+    /// <summary>Incremented each time the pooled request object is reused.</summary>
     public int Generation { get; private set; }
 
     public Request? Next { get; set; }
 
-    /// <summary>The request in RESP.</summary>
+    /// <summary>The request's bytes, encoded in RESP.</summary>
     public ByteBuffer Bytes { get; } = new(isForGroups ? RequestGroup.BytesMax : ByteBuffer.UsualKeptMax);
 
-    /// <summary>The number of client requests that this represents: one, or the size of a <see cref="RequestGroup"/>.</summary>
+    /// <summary>The number of client requests that this object represents: one, or the size of a <see cref="RequestGroup"/>.</summary>
     public int Count { get; set; } = 1;
 
     public bool IsForGroups => isForGroups;
@@ -52,14 +52,14 @@ internal sealed class Request(bool isForGroups = false)
     /// <summary>The memory counted for the request, without its reply. A group's buffer may be much larger than its content.</summary>
     public int HeldBytes => (isForGroups ? Bytes.Array.Length : Bytes.Length) + (Count * Overhead);
 
-    /// <summary>Its reply, unless that went straight to the client.</summary>
+    /// <summary>The request's buffered reply; empty if the reply went straight to the client.</summary>
     public ByteBuffer Reply { get; } = new();
 
     public RoutedCommand Command { get; set; } = RoutedCommand.Unknown;
 
     public RequestState State { get; set; }
 
-    /// <summary>The slot of its keys, <see cref="NoSlot"/> or <see cref="SeveralSlots"/>.</summary>
+    /// <summary>The hash slot of the request's keys, <see cref="NoSlot"/> or <see cref="SeveralSlots"/>.</summary>
     public int Slot { get; set; }
 
     public long ArrivedAtNanoseconds { get; set; }
@@ -73,16 +73,16 @@ internal sealed class Request(bool isForGroups = false)
     /// <summary>CLIENT REPLY suppresses the reply.</summary>
     public bool IsMuted { get; set; }
 
-    /// <summary>CLIENT CACHING was given for it.</summary>
+    /// <summary>Whether CLIENT CACHING was given for this request.</summary>
     public bool HasCaching { get; set; }
 
     /// <summary>The request may block at the master until its own timeout.</summary>
     public bool Blocks { get; set; }
 
-    /// <summary>A part of its reply has gone to the client already.</summary>
+    /// <summary>Whether part of the request's reply has already been sent to the client.</summary>
     public bool IsStreaming { get; set; }
 
-    /// <summary>How many RESP values of its reply are still to come.</summary>
+    /// <summary>How many RESP values of the request's reply are still to come.</summary>
     public int FramesLeft { get; set; }
 
     /// <summary>The transaction that the request belongs to, from MULTI to EXEC.</summary>
@@ -91,10 +91,10 @@ internal sealed class Request(bool isForGroups = false)
     /// <summary>The request's byte offset in its transaction.</summary>
     public int TransactionOffset { get; set; }
 
-    /// <summary>Rarely needed state; null until one of its properties is set.</summary>
+    /// <summary>The request's rarely needed state; null until one of its properties is set.</summary>
     public RequestDetails? Details { get; private set; }
 
-    /// <summary>The client's request that this is a part of, or itself.</summary>
+    /// <summary>The whole client request of which this request is one shard's part; otherwise this request itself.</summary>
     public Request Root => Details?.Whole ?? this;
 
     /// <summary>Whether the request is queued in a transaction until EXEC.</summary>
@@ -122,10 +122,10 @@ internal sealed class RequestDetails
     /// <summary>For a fan-out request: its part for each shard.</summary>
     public List<Request>? Parts { get; set; }
 
-    /// <summary>For a part: the client's whole request.</summary>
+    /// <summary>For one shard's part of a fan-out request: the client's whole request.</summary>
     public Request? Whole { get; set; }
 
-    /// <summary>For a part: the indexes of its keys in the whole request.</summary>
+    /// <summary>For one shard's part of a fan-out request: the indexes of the part's keys in the whole request.</summary>
     public List<int>? KeyIndexes { get; set; }
 
     /// <summary>The <see cref="Masters.ShardTable.Version"/> by which the parts were made.</summary>
@@ -136,10 +136,10 @@ internal sealed class RequestDetails
     /// <summary>For a request that is sent in several rounds: its progress.</summary>
     public Searching.MultiRoundRequest? Rounds { get; set; }
 
-    /// <summary>For a part: its bytes that count towards the client's memory.</summary>
+    /// <summary>For one shard's part of a fan-out request: the bytes counted towards the client's memory.</summary>
     public int CountedBytes { get; set; }
 
-    /// <summary>Whether the user's rights were checked ahead.</summary>
+    /// <summary>Whether a master has already checked the user's ACL rights for the request.</summary>
     public bool IsChecked { get; set; }
 
     public long? FirstRefusedAtMs { get; set; }

@@ -7,16 +7,16 @@ namespace AkkaKv.Routing.Requests;
 /// intact only if it goes on a shared connection and its replies arrive together, at the head of the queue and without an error. Otherwise
 /// <see cref="Clients.RequestQueue.Split"/> splits it into single requests.
 /// </summary>
-/// <param name="Count">How many requests it has.</param>
-/// <param name="Length">Their bytes.</param>
-/// <param name="Command">The command by which it is routed: a write, if it has one.</param>
-/// <param name="Last">The command of its last request.</param>
+/// <param name="Count">The number of requests in the group.</param>
+/// <param name="Length">The total size of the group's requests in bytes.</param>
+/// <param name="Command">The command by which the group is routed: a write command, if the group has one.</param>
+/// <param name="Last">The command of the group's last request.</param>
 internal readonly record struct RequestGroup(int Count, int Length, RoutedCommand Command, RoutedCommand Last)
 {
-    /// <summary>A group must fit into a client's smallest window on a shared connection.</summary>
+    /// <summary>The maximum number of requests in a group, which must fit into a client's smallest window on a shared connection.</summary>
     public const int CountMax = Clients.ClientLimits.WindowMin;
 
-    /// <summary>Far below any limit that can be set for a request, so none has to be checked.</summary>
+    /// <summary>The maximum size of a request group in bytes. It is far below any configurable request limit, so no limit has to be checked.</summary>
     public const int BytesMax = 4 * 1024;
 
     /// <summary>The group with which a client's input begins; false unless at least two requests can join it.</summary>

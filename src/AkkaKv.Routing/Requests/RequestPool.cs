@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Requests;
 
-/// <summary>Makes a loop's requests without allocating, and reads their arguments again when those are needed.</summary>
+/// <summary>A router loop's pool of request objects, which avoids allocations. It also parses a stored request's arguments again when they are needed.</summary>
 internal sealed class RequestPool
 {
     private const int KeptMax = 8 * 1024;
@@ -26,7 +26,7 @@ internal sealed class RequestPool
         return request;
     }
 
-    /// <summary>A copy of the group with which this input begins.</summary>
+    /// <summary>Takes a pooled request and copies into it the request group at the start of the input.</summary>
     public Request Take(in RequestGroup group, ReadOnlySpan<byte> input)
     {
         var request = _freeGroups.TryPop(out var free) ? free : new Request(isForGroups: true);
@@ -71,10 +71,10 @@ internal sealed class RequestPool
         }
     }
 
-    /// <summary>A request's arguments. They are valid until the next call.</summary>
+    /// <summary>Parses a stored request's arguments, which are valid until the next call.</summary>
     public Arguments Parse(Request request) => ParseAll(request)[0];
 
-    /// <summary>The members of a group. They are valid until the next call.</summary>
+    /// <summary>Parses the requests of a stored request group, which are valid until the next call.</summary>
     public RequestBatch ParseAll(Request request)
     {
         _batch.Clear();
@@ -94,7 +94,7 @@ internal sealed class RequestPool
         return _keys;
     }
 
-    /// <summary>A non-numeric id gets no slot, because any master can produce the error.</summary>
+    /// <summary>The slot that an FT.CURSOR id belongs to. A non-numeric id gets no slot, because any master can produce the error.</summary>
     private static int SlotOfCursor(in Arguments arguments) =>
         arguments.Count > CursorIdAt && DecimalNumber.TryParse(arguments[CursorIdAt], out long id) ? (int)(id & (KeySlot.Count - 1)) : Request.NoSlot;
 

@@ -37,10 +37,10 @@ internal sealed class RoutedCommand
     /// </summary>
     public static RoutedCommand Unknown { get; } = new();
 
-    /// <summary>Null for <see cref="Unknown"/>.</summary>
+    /// <summary>The command's row in the command table; null for <see cref="Unknown"/>.</summary>
     public CommandRow? Row { get; }
 
-    /// <summary>The full name in lower case, such as <c>client|id</c>.</summary>
+    /// <summary>The command's full name in lower case, such as <c>client|id</c>.</summary>
     public string Name { get; }
 
     public RoutingRule Rule { get; }

@@ -9,7 +9,7 @@ internal static class RouterRequestBuilder
 {
     public static OwnedArguments Of(params IEnumerable<string> words) => new([.. words.Select(Encoding.Latin1.GetBytes)]);
 
-    /// <summary>A CLIENT ROUTED subcommand.</summary>
+    /// <summary>Builds a CLIENT ROUTED request with the given subcommand and arguments.</summary>
     public static OwnedArguments Routed(params IEnumerable<string> words) => Of(["CLIENT", "ROUTED", .. words]);
 
     /// <summary>A CLIENT ROUTED subcommand that wraps another request.</summary>

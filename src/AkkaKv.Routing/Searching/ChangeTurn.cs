@@ -4,7 +4,7 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>A client's place in the <see cref="DefinitionChangeQueue"/>. It needs only one, because such requests run alone.</summary>
+/// <summary>A client's entry in the <see cref="DefinitionChangeQueue"/>. One entry per client is enough, because requests that change index definitions run alone.</summary>
 internal sealed class ChangeTurn(RoutedClient client)
 {
     private LinkedListNode<DefinitionChangeQueue.Place>? _node;
@@ -12,14 +12,14 @@ internal sealed class ChangeTurn(RoutedClient client)
     private int _generation;
     private long _joinedAtMs;
 
-    /// <summary>Whether other clients may be waiting for this one.</summary>
+    /// <summary>Whether the client is in the queue of index definition changes, so that other clients may be waiting for it.</summary>
     public bool IsInLine => _node is not null;
 
     private RouterLoop Loop => client.Loop;
 
     private DefinitionChangeQueue Line => Loop.Common.Changes;
 
-    /// <summary>Whether a request's parts may be sent. If not, it is looked at again later, or is answered because the line does not move.</summary>
+    /// <summary>Whether it is the turn of a request that changes index definitions. If not, the request is checked again later, or gets an error if the queue does not move.</summary>
     public bool TryTake(Request request)
     {
         var isFlush = request.Command.Name is "flushall" or "flushdb";
@@ -52,7 +52,7 @@ internal sealed class ChangeTurn(RoutedClient client)
         return false;
     }
 
-    /// <summary>Leaves the line if the request is answered or dropped, or the client is gone.</summary>
+    /// <summary>Leaves the queue of index definition changes if the request is answered or dropped, or the client has disconnected.</summary>
     public void LeaveIfDone()
     {
         if (_node is null || (!client.IsGone && _request!.Generation == _generation && _request.State != RequestState.Answered))
@@ -60,7 +60,7 @@ internal sealed class ChangeTurn(RoutedClient client)
             return;
         }
 
-        // A client of another loop must not be touched from this thread. It finds its turn at its next tick.
+        // A client of another router loop must not be touched from this thread; that client notices its turn at its next tick.
         if (Line.Leave(_node, Loop.NowMs) is { } next && next.Loop == Loop)
         {
             next.Review();

@@ -2,17 +2,15 @@ using AkkaKv.Routing.Clients;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>The clients of all loops that want to change definitions, in the order in which all shards get their changes. Safe from any thread.</summary>
-/// <remarks>
-/// FLUSHALL and FLUSHDB drop the indexes, so they stand in line too. Their order among themselves does not matter, so they never wait for each other.
-/// </remarks>
+/// <summary>The queue of clients, from all router loops, that want to change search index definitions, in the order in which all shards get their changes. Safe from any thread.</summary>
+/// <remarks>FLUSHALL and FLUSHDB drop the indexes, so they are queued with the index definition changes. Their order among themselves does not matter, so they never wait for each other.</remarks>
 internal sealed class DefinitionChangeQueue
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<Place> _places = [];
     private long _movedAtMs = long.MinValue;
 
-    /// <summary>When the last turn ended.</summary>
+    /// <summary>When the last turn in the queue of index definition changes ended.</summary>
     public long MovedAtMs => Volatile.Read(ref _movedAtMs);
 
     public LinkedListNode<Place> Join(Place place)
@@ -23,7 +21,7 @@ internal sealed class DefinitionChangeQueue
         }
     }
 
-    /// <summary>Once true, it stays so until <see cref="Leave"/>.</summary>
+    /// <summary>Whether it is a queued request's turn to change index definitions. Once true, this stays true until <see cref="Leave"/>.</summary>
     public bool HasTurn(LinkedListNode<Place> node)
     {
         lock (_gate)
@@ -32,7 +30,7 @@ internal sealed class DefinitionChangeQueue
         }
     }
 
-    /// <summary>Returns the client that has become the first; null if none has.</summary>
+    /// <summary>Removes a request from the queue. Returns the client that has become the first in the queue; null if the first has not changed.</summary>
     public RoutedClient? Leave(LinkedListNode<Place> node, long nowMs)
     {
         lock (_gate)
@@ -49,7 +47,7 @@ internal sealed class DefinitionChangeQueue
         }
     }
 
-    /// <summary>One request in the line.</summary>
+    /// <summary>One request in the queue of index definition changes.</summary>
     internal sealed class Place(RoutedClient client, bool isFlush)
     {
         public RoutedClient Client => client;

@@ -18,10 +18,10 @@ namespace AkkaKv.Routing.Searching;
 /// </remarks>
 internal sealed class DistributedQuery(RoutedClient client, Request request) : MultiRoundRequest(client, request)
 {
-    /// <summary>The parts travel in one request, which is one array.</summary>
+    /// <summary>The maximum total size of the shards' partial results. They are sent for merging in one request, which must fit into one array.</summary>
     private const long PartsBytesMax = 1024 * 1024 * 1024;
 
-    /// <summary>Upper bound on the size of the arguments before the inputs, excluding the index name.</summary>
+    /// <summary>An upper bound on the size of a query stage's arguments before the shards' partial results, excluding the index name.</summary>
     private const int HeadBytesMax = 256;
 
     private string _stage = ShardQueryProtocol.Begin;

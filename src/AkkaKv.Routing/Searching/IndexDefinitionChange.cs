@@ -25,10 +25,10 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
     private readonly HashSet<RoutedShard> _done = [];
     private readonly BitArray _covered = new(KeySlot.Count);
 
-    /// <summary>The reply of a shard that has changed.</summary>
+    /// <summary>The reply of a shard that has applied the index definition change.</summary>
     private byte[]? _success;
 
-    /// <summary>The reply of a shard that had nothing to change.</summary>
+    /// <summary>The reply of a shard at which the index definition change was already in effect.</summary>
     private byte[]? _repetition;
 
     /// <summary>Whether a shard may have made the change although its reply was lost.</summary>
@@ -83,7 +83,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
 
     protected override void AddParts()
     {
-        // The last remaining shard may have left meanwhile. Asking another one again changes nothing.
+        // The last shard that lacked the change may have left the cluster meanwhile. Sending the change to another shard again does no harm.
         var owners = ListOwners();
         foreach (var shard in owners.Where(shard => !_done.Contains(shard)).Take(IsAccepted ? owners.Count : 1).DefaultIfEmpty(owners[0]))
         {

@@ -4,7 +4,7 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>FT.INFO over all shards. Like a query, it fails if they keep defining the index differently.</summary>
+/// <summary>Runs FT.INFO over all shards. Like a query, it fails if the shards keep reporting different index definitions.</summary>
 internal sealed class IndexDescription(RoutedClient client, Request request) : MultiRoundRequest(client, request)
 {
     public override void OnAnswered(List<Request> parts)

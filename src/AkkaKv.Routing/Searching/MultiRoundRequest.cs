@@ -10,7 +10,7 @@ namespace AkkaKv.Routing.Searching;
 /// </summary>
 internal abstract class MultiRoundRequest(RoutedClient client, Request request)
 {
-    /// <summary>Another client's FT.CREATE or FT.ALTER may be on its way to some of the shards.</summary>
+    /// <summary>How long to retry while shards disagree on an index definition: another client's FT.CREATE or FT.ALTER may still be on its way to some shards.</summary>
     protected const long DisagreementMs = 1_000;
 
     /// <summary>Minimum number of attempts, because one slow round may use up the whole retry time.</summary>
@@ -22,7 +22,7 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     private int _failedAttempts;
     private long _firstFailedAtMs;
 
-    /// <summary>Whether the parts are answered and the next round is due.</summary>
+    /// <summary>Whether all shards have answered the current round, and the next round is due.</summary>
     public bool IsRoundOver { get; private set; } = true;
 
     /// <summary>A shard that must be up before the parts are sent, although it gets none of them; null if there is none.</summary>
@@ -34,13 +34,13 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
 
     protected ShardTable Shards => client.Loop.Shards;
 
-    /// <summary>The retry time, the same as for any refused request.</summary>
+    /// <summary>How long a multi-round request is retried: as long as any other refused request.</summary>
     protected long RetryTimeoutMs => Math.Max(client.Loop.Limits.ParkTimeoutMs, client.Loop.Limits.HandoverTimeoutMs);
 
     /// <summary>The shard of each part. A part that the router has answered itself has no lane any more.</summary>
     protected List<RoutedShard> Asked { get; } = [];
 
-    /// <summary>Replaces the parts by those of the next round, or of the same round after a change of the slot map. None may be in flight.</summary>
+    /// <summary>Replaces the request's per-shard parts with those of the next round, or of the same round after a slot map change. No part may be in flight.</summary>
     public void ReplaceParts()
     {
         var parts = request.Details!.Parts ??= [];
@@ -61,15 +61,15 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     /// <summary>Called when all parts are answered. Either answers the request or starts another round.</summary>
     public abstract void OnAnswered(List<Request> parts);
 
-    /// <summary>The slot map has changed while some of these parts waited to be sent.</summary>
+    /// <summary>Called when the slot map has changed while some of the round's parts were waiting to be sent.</summary>
     protected virtual void OnInterrupted(List<Request> parts)
     {
     }
 
-    /// <summary>Adds at least one part. The replies of the former parts are still valid.</summary>
+    /// <summary>Adds the next round's per-shard parts, at least one. The replies of the previous round are still valid.</summary>
     protected abstract void AddParts();
 
-    /// <summary>Returns the buffer for the part's request.</summary>
+    /// <summary>Adds a part for a shard to the current round, and returns the buffer for that part's request.</summary>
     protected ByteBuffer AddPart(RoutedShard shard)
     {
         Asked.Add(shard);
@@ -85,7 +85,7 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
         client.Forwarder.SendAgain(request, pauseMs);
     }
 
-    /// <summary>Continues after a pause. Returns false instead if attempts have failed for too long.</summary>
+    /// <summary>Schedules another attempt of the request after a pause. Returns false instead if attempts have failed for too long.</summary>
     protected bool TryAgain(long patienceMs)
     {
         if (_failedAttempts++ == 0)

@@ -10,12 +10,12 @@ namespace AkkaKv.Routing.Searching;
 /// <param name="Fingerprint">Identifies the index definition; empty if the master does not have the index.</param>
 /// <param name="NextStage">The stage that takes <paramref name="Payload"/>.</param>
 /// <param name="Slots">The slots that were searched.</param>
-/// <param name="Payload">A string or an error, in RESP. It is valid until the part is released.</param>
+/// <param name="Payload">The query stage's result or an error, in RESP. It is valid until the shard's request is released.</param>
 internal sealed record ShardQueryReply(string Fingerprint, string NextStage, List<SlotRange> Slots, ReadOnlyMemory<byte> Payload)
 {
     public bool IsError => RouterErrors.IsError(Payload.Span);
 
-    /// <summary>Null if the reply has another form.</summary>
+    /// <summary>Parses a master's reply to a query stage; null if the reply has another form.</summary>
     public static ShardQueryReply? Read(ByteBuffer reply)
     {
         if (reply.Span[0] != '*' || ReplyMerge.Slices(reply) is not [var fingerprint, var stage, var slots, var payload])

@@ -11,7 +11,7 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 internal sealed class AdaptiveDownTimeout(MonitorState monitor)
 {
-    /// <summary>The timeout is this multiple of the usual delay.</summary>
+    /// <summary>The down timeout is this multiple of the usual reply delay.</summary>
     private const int Factor = 3;
 
     /// <summary>A delay counts as usual if it was reached in this many seconds of the last minute.</summary>
@@ -28,7 +28,7 @@ internal sealed class AdaptiveDownTimeout(MonitorState monitor)
     /// <summary>The usual reply delay in milliseconds.</summary>
     public long UsualMs { get; private set; }
 
-    /// <summary>Drops the samples that are older than a minute.</summary>
+    /// <summary>Drops the reply delay samples that are older than a minute.</summary>
     public void DropOldSamples()
     {
         var second = monitor.Now / 1000;

@@ -4,7 +4,7 @@ namespace AkkaKv.Sentinel;
 /// The host's clock, minus backward jumps and the time in which this process was paused. Timers keep their length however far the clock is set back, and a
 /// pause does not count as silence of other nodes: a machine that freezes for longer than down-after causes no failover.
 /// </summary>
-/// <param name="now">The host's time.</param>
+/// <param name="now">The current reading of the host's clock, in milliseconds.</param>
 internal sealed class SteadyClock(long now)
 {
     /// <summary>The shortest delay that counts as a pause. Shorter delays are normal on a busy machine.</summary>
@@ -14,7 +14,7 @@ internal sealed class SteadyClock(long now)
     private long _expectedAt = now;
     private long _differenceMs;
 
-    /// <summary>Whether the last reading was smaller than the one before.</summary>
+    /// <summary>Whether the host's clock went backwards at the last reading.</summary>
     public bool WentBack { get; private set; }
 
     /// <summary>How long this process was paused before the last reading, in milliseconds; 0 for less than <see cref="PauseMinMs"/>.</summary>

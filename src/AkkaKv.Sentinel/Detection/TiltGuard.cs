@@ -10,7 +10,7 @@ internal sealed class TiltGuard(MonitorState monitor)
 
     public long NextDeadline => monitor.InTilt ? _since + monitor.Timings.TiltPeriodMs : long.MaxValue;
 
-    /// <summary>Call first in every step, right after reading the clock.</summary>
+    /// <summary>Enters or leaves TILT mode. Call it first in every monitor step, right after reading the clock.</summary>
     public void Observe(SteadyClock clock)
     {
         var irregular = clock.WentBack || clock.PausedMs > monitor.Timings.TiltTriggerMs;

@@ -25,7 +25,7 @@ public sealed class DeclaredVoters : IVoters
     /// <summary>Creates a set of voters that includes Redis Sentinels.</summary>
     public static DeclaredVoters Of(IEnumerable<string> ids, IEnumerable<string> redisSentinels) => new(ids, redisSentinels);
 
-    /// <summary>The number of voters.</summary>
+    /// <summary>The number of sentinels that are configured as voters.</summary>
     public int Count => _ids.Count;
 
     /// <summary>The smallest number of votes that no second candidate can reach in the same epoch.</summary>
@@ -40,6 +40,6 @@ public sealed class DeclaredVoters : IVoters
     /// <summary>Whether this voter is a Redis Sentinel, which is reached over RESP.</summary>
     public bool IsRedisSentinel(string id) => _redisSentinels.Contains(id);
 
-    /// <summary>Whether the opinion and the vote of this sentinel count.</summary>
+    /// <summary>Whether the sentinel with the given id is a voter, whose down reports and votes count.</summary>
     public bool Includes(string id) => _ids.Contains(id);
 }

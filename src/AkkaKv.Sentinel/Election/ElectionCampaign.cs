@@ -9,12 +9,12 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
 
     public long NextDeadline => Math.Min(failover.StateSince + ElectionTimeoutMs, _askedAt + monitor.Timings.VoteRequestPeriodMs);
 
-    /// <summary>Opens the epoch, votes for itself and asks the others.</summary>
+    /// <summary>Starts an election: opens a new epoch, votes for this sentinel, and asks the other sentinels for their votes.</summary>
     public long Open()
     {
         _answers.Clear();
         _votesForOthers.Clear();
-        // Sent before the vote, which waits for the disk: meanwhile another sentinel could become a candidate too.
+        // The candidacy notice is sent before this sentinel's own vote, which waits for the disk: meanwhile another sentinel could become a candidate too.
         monitor.Outbox.Add(new TellPeers(new CandidacyNotice(monitor.Settings.Name, monitor.Identity.Id)));
         var epoch = votes.OpenEpoch();
         Ask(epoch);
@@ -39,7 +39,7 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
             _votesForOthers[reply.SenderId] = reply.Leader;
         }
 
-        // Requests are repeated, and so are the answers.
+        // Vote requests are repeated, so the same answer may arrive more than once.
         if (_answers.TryGetValue(reply.SenderId, out var known) && known == isGranted)
         {
             return;
@@ -105,7 +105,7 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
         return total - refused < monitor.NeededVotes && won < monitor.NeededVotes;
     }
 
-    /// <summary>An undeclared voter may have restarted with another id since it answered. Its old vote must not be counted as well as its new one.</summary>
+    /// <summary>Counts the granted or refused votes of current voters only. A discovered voter may have restarted with another id since it answered, and must not count twice.</summary>
     private int CountAnswers(bool granted) => _answers.Count(answer => answer.Value == granted && monitor.Voters.Includes(answer.Key));
 
     /// <summary>

@@ -44,7 +44,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         && peer.Hello is { Phase: FailoverPhase.Leading }
         && monitor.Now - peer.HelloAt <= Math.Max(5 * PeerTracker.LeadingHelloPeriodMs, monitor.HelloPeriodMs));
 
-    /// <summary>Clears the back-off, because the master is not objectively down or has been replaced.</summary>
+    /// <summary>Clears the election back-off, because the master is not objectively down or has been replaced.</summary>
     public void Reset()
     {
         _candidateAt = null;
@@ -76,7 +76,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
     public void LostTo(long epoch) =>
         _redisLeader = (epoch, monitor.Now + Math.Min(monitor.Timings.RedisLeaderTimeoutMs, monitor.Settings.FailoverTimeoutMs));
 
-    /// <summary>This sentinel's candidacy, or the failover after it, has failed.</summary>
+    /// <summary>Records that this sentinel's candidacy, or the failover after it, has failed.</summary>
     public void Failed(bool forWantOfReplica)
     {
         _candidateAt = null;
@@ -88,7 +88,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         }
     }
 
-    /// <summary>Whether another sentinel is asking for votes. It gets half of the election timeout.</summary>
+    /// <summary>Whether another sentinel is asking for votes. That candidate is given half of the election timeout.</summary>
     private bool IsAnotherCandidate() => monitor.Peers.Exists(peer => peer.IsVoter && !peer.IsDown
         && monitor.Now - peer.CandidacyHeardAt < monitor.Timings.ElectionTimeoutMs / 2);
 

@@ -7,17 +7,17 @@ namespace AkkaKv.Sentinel;
 /// </summary>
 internal sealed class FailoverBackOff(MonitorState monitor)
 {
-    /// <summary>Consecutive failures that are retried quickly.</summary>
+    /// <summary>The number of consecutive failed failovers that are retried quickly.</summary>
     private const int QuickRetriesMax = 5;
 
     private int _count;
     private int _wantOfReplica;
     private FailoverConditions _chances;
 
-    /// <summary>The longest pause between two attempts.</summary>
+    /// <summary>The longest pause between two failover attempts.</summary>
     private long PauseMaxMs => Math.Max(monitor.Timings.NoReplicaPauseMs, monitor.Timings.FutilePauseFactor * monitor.Settings.FailoverTimeoutMs);
 
-    /// <summary>The pause before the next attempt.</summary>
+    /// <summary>The pause before the next failover attempt.</summary>
     public long PauseMs
     {
         get
@@ -61,7 +61,7 @@ internal sealed class FailoverBackOff(MonitorState monitor)
         monitor.MasterEpoch.Number,
         monitor.Settings);
 
-    /// <summary>Clears the counts, because the master is not down or has been replaced.</summary>
+    /// <summary>Clears the counts of failed failovers, because the master is not down or has been replaced.</summary>
     public void Reset() => (_count, _wantOfReplica) = (0, 0);
 
     /// <summary>The conditions on which a failover depends. The quorum's epoch rises when a user accepts a loss.</summary>

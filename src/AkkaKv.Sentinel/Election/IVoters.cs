@@ -3,7 +3,7 @@ namespace AkkaKv.Sentinel;
 /// <summary>The voters for one master: the configured sentinels, or else all sentinels known to watch it.</summary>
 internal interface IVoters
 {
-    /// <summary>The number of voters, including dead ones.</summary>
+    /// <summary>The number of voting sentinels, including dead ones.</summary>
     int Count { get; }
 
     /// <summary>The smallest number of votes that no second candidate can reach in the same epoch.</summary>
@@ -15,9 +15,9 @@ internal interface IVoters
     /// <summary>Whether any voter is reached over RESP.</summary>
     bool HasRedisSentinels { get; }
 
-    /// <summary>Whether this sentinel is reached over RESP.</summary>
+    /// <summary>Whether the sentinel with the given id is reached over RESP.</summary>
     bool IsRedisSentinel(string id);
 
-    /// <summary>Whether the opinion and the vote of this sentinel count.</summary>
+    /// <summary>Whether the sentinel with the given id is a voter, whose down reports and votes count.</summary>
     bool Includes(string id);
 }

@@ -19,7 +19,7 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
 
         if (!request.SparesLease && !leases.IsFree)
         {
-            // The master still holds this sentinel's lease grant. Answer when that expires, or when this sentinel also sees that the process is dead.
+            // The master still holds this sentinel's lease grant. Answer the vote request when the grant expires, or when this sentinel also sees that the master's process is dead.
             _postponed = (request, monitor.Now + monitor.Timings.ElectionTimeoutMs);
             return;
         }
@@ -48,7 +48,7 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
         }
 
         _postponed = null;
-        // After this deadline the candidate has given up.
+        // After the postponed vote request's deadline, the candidate has given up and needs no answer.
         if (monitor.Now < postponed.Until)
         {
             OnRequest(postponed.Request);

@@ -53,7 +53,7 @@ internal sealed class VoterState(MonitorState monitor)
         monitor.Event(EventLevel.Warning, "+new-epoch", $"{epoch}");
     }
 
-    /// <summary>Opens a new epoch as its candidate and votes for itself. Returns the epoch.</summary>
+    /// <summary>Opens a new election epoch in which this sentinel is the candidate and votes for itself. Returns the epoch.</summary>
     public long OpenEpoch()
     {
         monitor.CurrentEpoch++;
@@ -64,8 +64,8 @@ internal sealed class VoterState(MonitorState monitor)
     }
 
     /// <summary>Votes for the candidate if that is still possible. Returns true if this call cast the vote.</summary>
-    /// <param name="candidate">The candidate's id.</param>
-    /// <param name="epoch">The epoch it asks for.</param>
+    /// <param name="candidate">The id of the sentinel that asks for the vote.</param>
+    /// <param name="epoch">The election epoch in which the candidate asks for the vote.</param>
     public bool TryVote(string candidate, long epoch)
     {
         if (!MayVote)

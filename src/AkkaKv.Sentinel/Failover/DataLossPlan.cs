@@ -3,13 +3,10 @@ namespace AkkaKv.Sentinel;
 /// <summary>The outcome of <c>SENTINEL ACCEPT-DATA-LOSS</c>: which data node leads afterwards, and which writes may be lost.</summary>
 internal static class DataLossPlan
 {
-    /// <summary>
-    /// An accepted loss advances the epoch to the next multiple of this. Only that lets data nodes distinguish a user's consent from sentinels that lost their
-    /// state (EpochGeneration).
-    /// </summary>
+    /// <summary>An accepted data loss advances the epoch to the next multiple of this number. Only that jump lets data nodes distinguish a user's consent from sentinels that lost their state (EpochGeneration).</summary>
     private const long GenerationLength = 1_000_000_000;
 
-    /// <summary>Advice on both forms of the command, for messages that explain why a shard has no master.</summary>
+    /// <summary>Advice on both forms of SENTINEL ACCEPT-DATA-LOSS, for messages that explain why a shard has no master.</summary>
     public static string Advice(MonitorState monitor) =>
         $"If the missing data are gone for good, SENTINEL ACCEPT-DATA-LOSS {monitor.Settings.Name} DRYRUN shows which node would lead and what may be lost, "
         + $"and SENTINEL ACCEPT-DATA-LOSS {monitor.Settings.Name} lets it lead";
@@ -37,7 +34,7 @@ internal static class DataLossPlan
             .FirstOrDefault(replica => Covers(monitor, replica.Quorum!) && (replica.Quorum!.IsLoading || Outranks(replica, monitor.Master)));
     }
 
-    /// <summary>Describes the plan line by line, from the data nodes' last reports.</summary>
+    /// <summary>Describes the effects of accepting a data loss, line by line, from the data nodes' last reports.</summary>
     public static List<string> Describe(MonitorState monitor)
     {
         var members = QuorumReplicaSelection.Newest(monitor)?.Members ?? [];
@@ -87,7 +84,7 @@ internal static class DataLossPlan
         return $"{name}: epoch {report.Epoch}, offset {QuorumReplicaSelection.AmountOf(member).Offset}, {state}";
     }
 
-    /// <summary>The same rule as the master's own (QuorumLeadership): keys that were loaded without an offset yield only to a node with a mark.</summary>
+    /// <summary>Whether another node has more data than the master, by the master's own rule (QuorumLeadership): keys that were loaded without an offset are outranked only by a node with a quorum mark.</summary>
     private static bool Outranks(WatchedInstance other, WatchedMaster master) => master is { Offset: 0, Quorum.HasUnmarkedKeys: true }
         ? other.Quorum!.Epoch > 0
         : QuorumReplicaSelection.AmountOf(other).CompareTo(QuorumReplicaSelection.AmountOf(master)) > 0;

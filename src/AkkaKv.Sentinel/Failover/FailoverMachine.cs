@@ -27,7 +27,7 @@ internal sealed class FailoverMachine
 
     public long StateSince { get; private set; }
 
-    /// <summary>When the holder of the lease last said that it cannot lead.</summary>
+    /// <summary>When the master that holds the lease last reported that it cannot lead.</summary>
     public long? MasterResignedAt { get; set; }
 
     public bool IsRunning => State != FailoverState.None;
@@ -37,7 +37,7 @@ internal sealed class FailoverMachine
 
     public long StartedAt { get; private set; }
 
-    /// <summary>A user asked for it by SENTINEL FAILOVER; the master may be alive.</summary>
+    /// <summary>Whether a user requested the failover by SENTINEL FAILOVER; the master may then be alive.</summary>
     public bool IsManual { get; private set; }
 
     /// <summary>The master hands over its role without losing writes; if it cannot, the failover is aborted.</summary>
@@ -57,7 +57,7 @@ internal sealed class FailoverMachine
         _ => FailoverPhase.Leading,
     };
 
-    /// <summary>Becomes a candidate.</summary>
+    /// <summary>Starts a failover by making this sentinel a candidate in a new election.</summary>
     public void Start(bool manual, bool coordinated = false, bool askedByMaster = false)
     {
         if (IsRunning)
@@ -86,7 +86,7 @@ internal sealed class FailoverMachine
         }
     }
 
-    /// <summary>Runs the state handlers until the state stops changing.</summary>
+    /// <summary>Runs the failover's state handlers until the state stops changing.</summary>
     public void Advance()
     {
         if (IsMasterBack)
@@ -139,7 +139,7 @@ internal sealed class FailoverMachine
         StateSince = _monitor.Now;
     }
 
-    /// <summary>A vote, or a refusal, arrived.</summary>
+    /// <summary>Handles another sentinel's vote or refusal.</summary>
     public void OnVote(VoteReply reply) => _campaign.OnVote(reply);
 
     /// <summary>The master has refused the handover.</summary>
@@ -166,7 +166,7 @@ internal sealed class FailoverMachine
         }
     }
 
-    /// <summary>Gives up; the event says why. The schedule decides when the next try is due.</summary>
+    /// <summary>Aborts the failover and publishes an event with the reason. The election schedule decides when the next attempt is due.</summary>
     public void Abort(string eventName, bool forWantOfReplica = false)
     {
         _monitor.Event(EventLevel.Warning, eventName, _monitor.Master.Details);
@@ -188,7 +188,7 @@ internal sealed class FailoverMachine
         End();
     }
 
-    /// <summary>The next time at which a state handler must run without an input.</summary>
+    /// <summary>The next time at which the failover must advance even without an input.</summary>
     public long NextDeadline() => State switch
     {
         FailoverState.None => long.MaxValue,

@@ -9,7 +9,7 @@ namespace AkkaKv.Sentinel;
 /// </summary>
 public enum FailoverState
 {
-    /// <summary>No failover.</summary>
+    /// <summary>No failover is running.</summary>
     None,
 
     /// <summary>This sentinel is a candidate and asks for votes.</summary>
@@ -31,10 +31,10 @@ public enum FailoverState
     UpdateConfiguration,
 }
 
-/// <summary>Redis's names of the states, as SENTINEL MASTER shows them.</summary>
+/// <summary>Redis's names of the failover states, as SENTINEL MASTER shows them.</summary>
 public static class FailoverStateNames
 {
-    /// <summary>The name of a state.</summary>
+    /// <summary>Redis's name of a failover state.</summary>
     public static string Name(this FailoverState state) => state switch
     {
         FailoverState.None => "none",

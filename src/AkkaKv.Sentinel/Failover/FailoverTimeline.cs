@@ -6,21 +6,21 @@ namespace AkkaKv.Sentinel;
 /// The timestamps of one failover's steps, in the monitor's milliseconds (the <c>now</c> of its steps); null for a step that was not reached, or not observed
 /// by this sentinel.
 /// </summary>
-/// <param name="MasterName">The master.</param>
+/// <param name="MasterName">The name of the master that was failed over.</param>
 /// <param name="Epoch">The epoch of the failover.</param>
-/// <param name="From">The old master.</param>
+/// <param name="From">The address of the master before the failover.</param>
 /// <param name="To">The promoted replica; null when none was chosen.</param>
-/// <param name="Manual">Whether a user asked for it.</param>
-/// <param name="Outcome"><c>switched</c>, or the name of the event that ended it.</param>
-/// <param name="LastReplyAt">The old master's last valid reply.</param>
+/// <param name="Manual">Whether a user requested the failover.</param>
+/// <param name="Outcome">The failover's outcome: <c>switched</c>, or the name of the event that aborted it.</param>
+/// <param name="LastReplyAt">When the old master last sent a valid reply.</param>
 /// <param name="DetectedAt">When this sentinel marked the master subjectively down.</param>
-/// <param name="AgreedAt">Objectively down: the quorum agreed.</param>
-/// <param name="TriedAt">This sentinel became a candidate.</param>
+/// <param name="AgreedAt">When a quorum of sentinels agreed that the master is down (objectively down).</param>
+/// <param name="TriedAt">When this sentinel became a candidate.</param>
 /// <param name="ElectedAt">When this sentinel won the election.</param>
 /// <param name="SelectedAt">When this sentinel chose the replica.</param>
 /// <param name="PromotedAt">When the replica was seen to be a master and was announced. Clients can write again from then on.</param>
-/// <param name="LastReconfiguredAt">The last replica followed the new master.</param>
-/// <param name="SwitchedAt">The +switch-master event.</param>
+/// <param name="LastReconfiguredAt">When the last replica started following the new master.</param>
+/// <param name="SwitchedAt">When the +switch-master event was published.</param>
 public sealed record FailoverTimeline(
     string MasterName,
     long Epoch,
@@ -61,7 +61,7 @@ public sealed record FailoverTimeline(
         return text.ToString();
     }
 
-    /// <summary>The phases by name, in order, with their times.</summary>
+    /// <summary>The failover's phases by name, in order, with their times.</summary>
     public IEnumerable<(string Name, long? At)> Phases()
     {
         yield return ("detected", Manual ? null : DetectedAt);

@@ -8,10 +8,10 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
     private string _askedProcess = "";
     private long? _masterGoneSince;
 
-    /// <summary>How long the chosen replica may take to obey.</summary>
+    /// <summary>How long the chosen replica may take to become the master.</summary>
     public long TimeoutMs => Math.Min(monitor.Timings.PromotionTimeoutMs, monitor.Settings.FailoverTimeoutMs);
 
-    /// <summary>The next time at which a state must be handled without an input.</summary>
+    /// <summary>The next time at which the promotion must advance even without an input.</summary>
     public long NextDeadline
     {
         get
@@ -181,15 +181,12 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         }
     }
 
-    /// <summary>Whether the selection still waits for this instance's INFO. With a quorum it also waits for a live master.</summary>
+    /// <summary>Whether the choice of a replica still waits for this instance's INFO. With a quorum the choice also waits for a live master.</summary>
     private bool IsUnheard(WatchedInstance instance) => instance.Link.IsUp
         && !(instance.RefreshAskedAt >= failover.StartedAt)
         && (instance is WatchedReplica ? !instance.IsDown : QuorumReplicaSelection.IsNeeded(monitor) && !IsMasterDispensable);
 
-    /// <summary>
-    /// A frozen master still accepts connections. Once the quorum is established, any majority of the members is enough for the choice, so do not wait for the
-    /// master.
-    /// </summary>
+    /// <summary>Whether the choice of a replica need not wait for a silent master, which may be frozen but still accept connections. Once the quorum is established, any majority of the members is enough.</summary>
     private bool IsMasterDispensable => monitor.Master.Link.IsSilent && monitor.MasterEpoch.IsEstablished;
 
     /// <summary>

@@ -4,9 +4,7 @@ namespace AkkaKv.Sentinel;
 /// Chooses the replica to promote in a shard with a quorum. The reports of a majority of the members show which nodes have every acknowledged write. Among
 /// those it prefers one that has already taken over, then the smallest priority (0 last), then the most data, then the smallest run id.
 /// </summary>
-/// <remarks>
-/// The new master verifies this itself (QuorumLeadership). Checking here as well avoids a promotion that must fail, and tells the operator why.
-/// </remarks>
+/// <remarks>The new master verifies for itself that it has every acknowledged write (QuorumLeadership). Checking at the sentinel as well avoids a promotion that must fail, and tells the operator why.</remarks>
 internal static class QuorumReplicaSelection
 {
     /// <summary>Whether the shard has a quorum. A mark on a data node proves it to sentinels that lost their state.</summary>
@@ -34,7 +32,7 @@ internal static class QuorumReplicaSelection
     /// </summary>
     /// <param name="monitor">This sentinel's state for the master.</param>
     /// <param name="since">Reports requested before this time are ignored as stale.</param>
-    /// <param name="problem">The reason if no node is chosen.</param>
+    /// <param name="problem">Receives the reason if no node can be promoted.</param>
     public static WatchedInstance? Choose(MonitorState monitor, long since, out string problem)
     {
         var newest = Newest(monitor);
@@ -73,7 +71,7 @@ internal static class QuorumReplicaSelection
         return Prefer(monitor, heard, heard.Select(AmountOf).Order().ElementAt(newest.Majority - 1));
     }
 
-    /// <summary>The preferred node among those with the most data.</summary>
+    /// <summary>The preferred node to promote among the nodes with the most data.</summary>
     public static WatchedInstance WithMost(MonitorState monitor, List<WatchedInstance> nodes) => Prefer(monitor, nodes, nodes.Max(AmountOf));
 
     /// <summary>A sort key for how much data a member has.</summary>
@@ -100,7 +98,7 @@ internal static class QuorumReplicaSelection
                 + $"{DataLossPlan.Advice(monitor)}";
     }
 
-    /// <summary>A node that has answered counts, even if it is marked down for another reason.</summary>
+    /// <summary>Whether a node has answered an INFO request sent since the given time, even if it is marked down for another reason.</summary>
     private static bool IsHeard(WatchedInstance instance, long since) => instance.Link.IsUp && instance.RefreshAskedAt >= since;
 
     private static WatchedInstance Prefer(MonitorState monitor, List<WatchedInstance> nodes, (long, bool, long) amountMin) => nodes

@@ -51,7 +51,7 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
         return next;
     }
 
-    /// <summary>Also matches the new master under another address, because a master must not be ordered to follow itself.</summary>
+    /// <summary>Whether a replica entry is the new master, possibly under another address. A master must not be ordered to follow itself.</summary>
     private bool IsNewMaster(WatchedReplica replica) => replica.IsPromoted || (failover.Promoted is { } promoted && replica.IsSameProcess(promoted));
 
     private bool IsAwaited(WatchedReplica replica) =>

@@ -15,7 +15,7 @@ internal static class ReplicaSelection
     /// <summary>Whether any replica could be promoted now.</summary>
     public static bool IsAnyEligible(MonitorState monitor) => monitor.Replicas.Exists(replica => IsEligible(monitor, replica));
 
-    /// <summary>The eligible replicas, best first.</summary>
+    /// <summary>The replicas that are eligible for promotion, best first.</summary>
     public static List<WatchedReplica> Rank(MonitorState monitor)
     {
         var eligible = monitor.Replicas.FindAll(replica => IsEligible(monitor, replica));
@@ -23,7 +23,7 @@ internal static class ReplicaSelection
         return eligible;
     }
 
-    /// <summary>Whether this replica's state was asked for at that time or later, so that its offset is worth comparing.</summary>
+    /// <summary>Whether the replica's state was requested at or after the given time, so that its offset is fresh enough to compare.</summary>
     public static bool IsFresh(WatchedReplica replica, long since) => replica.RefreshAskedAt >= since;
 
     /// <summary>Whether this replica could be promoted now.</summary>
@@ -112,7 +112,7 @@ internal static class ReplicaSelection
     public static int RankOfRole(WatchedMaster master, WatchedReplica replica) =>
         replica.ReportedRole != InstanceRole.Master ? 0 : master.FollowedAddress == replica.Address ? 2 : 1;
 
-    /// <summary>Instances without a run id (very old Redis) come last.</summary>
+    /// <summary>Orders replicas by run id; those without a run id (very old Redis) come last.</summary>
     private static int CompareRunIds(string left, string right) => (left.Length == 0, right.Length == 0) switch
     {
         (true, true) => 0,

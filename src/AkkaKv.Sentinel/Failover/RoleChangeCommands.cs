@@ -16,7 +16,7 @@ internal static class RoleChangeCommands
     public static void Follow(InstanceLink link, HostPort master) =>
         Send(link, master.Host, master.Port.ToString(System.Globalization.CultureInfo.InvariantCulture), disconnects: true);
 
-    /// <summary>The master waits until the replica has caught up, and hands over to it. After a timeout it continues as master.</summary>
+    /// <summary>Sends FAILOVER, so that the master waits until the replica has caught up and hands over its role. After a timeout the master keeps its role.</summary>
     public static void HandOver(InstanceLink master, HostPort replica, long pauseMaxMs) => master.Send(
         CommandTag.Handover,
         "FAILOVER",
@@ -33,12 +33,12 @@ internal static class RoleChangeCommands
         link.Send(CommandTag.Discard, "CLIENT", "KILL", "TYPE", "pubsub");
     }
 
-    // SLAVEOF and not REPLICAOF: servers older than Redis 5 know no other name.
+    // Sends the transaction that changes an instance's role. It uses SLAVEOF, because servers older than Redis 5 do not know REPLICAOF.
     private static void Send(InstanceLink link, string host, string port, bool disconnects)
     {
         link.Send(CommandTag.Discard, "MULTI");
         link.Send(CommandTag.Discard, "SLAVEOF", host, port);
-        // Fails inside the transaction on an instance without a configuration file; that is expected and harmless.
+        // CONFIG REWRITE fails inside the transaction on an instance without a configuration file, which is expected and harmless.
         link.Send(CommandTag.Discard, "CONFIG", "REWRITE");
         if (disconnects)
         {

@@ -31,7 +31,7 @@ public sealed class SentinelFailoverWarmUp
         }
     }
 
-    /// <summary>Returns whether both monitors have switched to a new master that has its lease.</summary>
+    /// <summary>Runs a simulated failover. Returns whether both monitors have switched to a new master that has its lease.</summary>
     public static bool Run()
     {
         var rehearsal = new SentinelFailoverWarmUp();

@@ -98,7 +98,7 @@ internal sealed class UnfitMasterDetector(MonitorState monitor)
         return null;
     }
 
-    /// <summary>Whether the replicas alone are a majority that could elect one of them.</summary>
+    /// <summary>Whether the replicas alone form a majority of the quorum, so that one of them could become the master.</summary>
     private bool HasMajority(WatchedMaster master, QuorumReport quorum, bool needsClusterPort) => monitor.Replicas
         .Where(replica => replica is { IsDown: false, Link.IsUp: true, ReportedRole: InstanceRole.Replica, Quorum.IsWhole: true }
             && replica.MasterAddress == master.Address

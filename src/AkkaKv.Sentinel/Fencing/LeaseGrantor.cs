@@ -48,7 +48,7 @@ internal sealed class LeaseGrantor
     /// <inheritdoc cref="ProcessExitDetector.EndedRunId"/>
     public string EndedRunId => _witness.EndedRunId;
 
-    /// <summary>When the grant expires, or its holder must be probed again.</summary>
+    /// <summary>When this sentinel's lease grant expires, or its holder must be probed again.</summary>
     public long NextDeadline => _holder is not null ? Math.Min(_until, _witness.NextDeadline) : long.MaxValue;
 
     /// <summary>
@@ -57,7 +57,7 @@ internal sealed class LeaseGrantor
     /// </summary>
     private long LengthMs => Math.Clamp(_monitor.Settings.DownAfterMs * 4 / 5, _monitor.Timings.LeaseMinMs, _monitor.Timings.LeaseMaxMs);
 
-    /// <summary>Whether the sender holds this sentinel's grant.</summary>
+    /// <summary>Whether the sender of a lease message holds this sentinel's lease grant.</summary>
     public bool IsHolder(LeaseMessage message) => _holder is { } holder && holder.RunId == message.RunId && holder.Term == message.Term;
 
     public void OnRequest(LeaseRequest request)
@@ -87,7 +87,7 @@ internal sealed class LeaseGrantor
     /// </summary>
     public void VotedForReplacement(bool isDead) => _replacement = (isDead, _monitor.Now + _monitor.Timings.ElectionTimeoutMs);
 
-    /// <summary>Releases the grant of a process that is proven to have exited. Call before down detection.</summary>
+    /// <summary>Releases the lease grant of a master process that is proven to have exited. Call it before down detection.</summary>
     public void ReleaseEnded()
     {
         if (_holder is not { } holder || !_witness.HasEnded())
@@ -104,7 +104,7 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>Releases expired grants. Call before votes are decided.</summary>
+    /// <summary>Releases expired lease grants. Call it before votes are decided.</summary>
     public void Expire()
     {
         if (_holder is { } holder && (_monitor.Now >= _until || IsDead(holder)))
@@ -128,7 +128,7 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>Answers the waiting requests that can be granted. Call at the end of a step, so that the state behind a grant is persisted first.</summary>
+    /// <summary>Answers the waiting lease requests that can be granted. Call it at the end of a step, so that the state behind a grant is persisted first.</summary>
     public void Grant()
     {
         for (var index = _waiting.Count - 1; index >= 0; index--)
@@ -200,7 +200,7 @@ internal sealed class LeaseGrantor
         return !_monitor.HasUnknownLeaseHolder && (_formerHolder is null || AddressOf(request) == _formerHolder);
     }
 
-    /// <summary>Any grant from before this sentinel's restart has expired.</summary>
+    /// <summary>Forgets the possible lease holder from before this sentinel's restart, once any such grant has expired.</summary>
     private void ForgetFormerHolder()
     {
         _monitor.HasUnknownLeaseHolder = false;

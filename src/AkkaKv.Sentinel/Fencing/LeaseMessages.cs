@@ -5,17 +5,17 @@ namespace AkkaKv.Sentinel;
 /// <summary>A message between a master and the sentinels about its write lease. Delivered at most once.</summary>
 /// <param name="MasterName">The name under which the sentinels watch the master.</param>
 /// <param name="RunId">Identifies the master's process; it changes at every restart.</param>
-/// <param name="Term">Counts how often that process became a master. Messages of an earlier term are void.</param>
+/// <param name="Term">Counts how often the master's process has become a master. Lease messages of an earlier term are void.</param>
 public abstract record LeaseMessage(string MasterName, string RunId, int Term);
 
 /// <summary>A master asks for a lease or renews it.</summary>
-/// <param name="MasterName">See <see cref="LeaseMessage"/>.</param>
-/// <param name="RunId">See <see cref="LeaseMessage"/>.</param>
-/// <param name="Term">See <see cref="LeaseMessage"/>.</param>
+/// <param name="MasterName">The name under which the sentinels watch the master.</param>
+/// <param name="RunId">The run id of the master process that requests the lease.</param>
+/// <param name="Term">Counts how often the requesting process has become a master.</param>
 /// <param name="AskedAt">
 /// The time on the master's clock, which is echoed in the answer. The lease counts from then, which is before the sentinel's grant.
 /// </param>
-/// <param name="Address">Where the master is reached.</param>
+/// <param name="Address">The address of the master that requests the lease.</param>
 /// <param name="IsDirect">No proxy or NAT is between the sentinels and the master, so a refused connection proves that the process is gone.</param>
 public sealed record LeaseRequest(string MasterName, string RunId, int Term, long AskedAt, HostPort Address, bool IsDirect)
     : LeaseMessage(MasterName, RunId, Term)
@@ -49,12 +49,12 @@ public sealed record HandoverRequest(string MasterName, string RunId, int Term) 
 }
 
 /// <summary>A sentinel's lease grant. Until it expires, the sentinel grants no lease to another node.</summary>
-/// <param name="MasterName">See <see cref="LeaseMessage"/>.</param>
-/// <param name="RunId">See <see cref="LeaseMessage"/>.</param>
-/// <param name="Term">See <see cref="LeaseMessage"/>.</param>
-/// <param name="AskedAt">As in the request.</param>
-/// <param name="SentinelId">The granting sentinel.</param>
-/// <param name="LengthMs">The length of the grant. 0: refused, because another master has had the requested <see cref="Epoch"/>.</param>
+/// <param name="MasterName">The name under which the sentinels watch the master.</param>
+/// <param name="RunId">The run id of the master process that gets the lease.</param>
+/// <param name="Term">The master's term, copied from its lease request.</param>
+/// <param name="AskedAt">The time of the lease request on the master's clock, copied from the request.</param>
+/// <param name="SentinelId">The id of the sentinel that grants the lease.</param>
+/// <param name="LengthMs">The length of the lease grant in milliseconds; 0 if it is refused because another master has had the requested <see cref="Epoch"/>.</param>
 /// <param name="Needed">The number of grants that a lease needs: a majority of the voters. 0: some voters grant no leases, so masters are not fenced.</param>
 public sealed record LeaseGrant(string MasterName, string RunId, int Term, long AskedAt, string SentinelId, long LengthMs, int Needed)
     : LeaseMessage(MasterName, RunId, Term)

@@ -5,18 +5,18 @@ namespace AkkaKv.Sentinel;
 /// majorities share a sentinel, so numbers are unique and increasing.
 /// </summary>
 /// <param name="Number">The largest epoch that this sentinel has granted; 0: none.</param>
-/// <param name="Holder">The run id and term of the master that has it.</param>
+/// <param name="Holder">The run id and term of the master to which the epoch was granted.</param>
 /// <param name="IsEstablished">Whether the quorum has ever acknowledged writes. If so, a master must have the data of a majority of the data nodes.</param>
 public sealed record MasterEpoch(long Number, string Holder, bool IsEstablished)
 {
-    /// <summary>The value before any master with a quorum.</summary>
+    /// <summary>The master epoch of a shard that has never had a master with a quorum.</summary>
     public static readonly MasterEpoch None = new(0, "", IsEstablished: false);
 
-    /// <summary>Whether that master may have the epoch that it asks for.</summary>
+    /// <summary>Whether the master that sent a lease request may have the epoch that it asks for.</summary>
     public bool Allows(LeaseRequest request) =>
         request.Epoch == 0 ? !IsEstablished : request.Epoch > Number || (request.Epoch == Number && NameOf(request) == Holder);
 
-    /// <summary>The epoch after the request was granted.</summary>
+    /// <summary>The master epoch after a lease request was granted.</summary>
     public MasterEpoch After(LeaseRequest request) =>
         request.Epoch == 0 ? this : new MasterEpoch(request.Epoch, NameOf(request), IsEstablished || request.Establishes);
 

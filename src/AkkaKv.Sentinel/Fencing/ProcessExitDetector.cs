@@ -10,7 +10,7 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 internal sealed class ProcessExitDetector(MonitorState monitor)
 {
-    /// <summary>The kernel closes a process's sockets one by one, so the beacon may outlast the link by a moment.</summary>
+    /// <summary>The interval between checks of the master's beacon (its proof of life on this machine). The kernel closes a process's sockets one by one, so the beacon may outlast the link by a moment.</summary>
     private const long ProbeEveryMs = 5;
 
     private LeaseRequest? _watched;

@@ -5,14 +5,14 @@ namespace AkkaKv.Sentinel;
 /// so it grants the lease to the first node that asks, still to one node at a time.
 /// </summary>
 /// <param name="myId">This sentinel's id.</param>
-/// <param name="voters">The configured voters.</param>
+/// <param name="voters">The sentinels that are configured as voters.</param>
 public sealed class UnwatchedLeaseGrantor(string myId, DeclaredVoters voters)
 {
     private const long LengthMs = 1_000;
 
     private readonly Dictionary<string, (LeaseMessage Holder, long Until)> _promises = new(StringComparer.Ordinal);
 
-    /// <summary>Takes in a message; returns the answer, if there is one.</summary>
+    /// <summary>Handles a lease message; returns the grant to send back, if any.</summary>
     public LeaseGrant? On(LeaseMessage message, long now)
     {
         var isPromised = _promises.TryGetValue(message.MasterName, out var promise) && now < promise.Until;

@@ -13,7 +13,7 @@ namespace AkkaKv.Sentinel;
 /// <param name="masterName">The name under which the sentinels watch the master.</param>
 /// <param name="runId">The run id of the master's process.</param>
 /// <param name="term">Counts how often the process became a master. Each term has its own lease; earlier grants are void.</param>
-/// <param name="address">Where the master is reached.</param>
+/// <param name="address">The master's address.</param>
 /// <param name="now">When the node became the master.</param>
 /// <param name="epoch">With a quorum: a number that no master before has had, as far as this node knows. 0: there is no quorum.</param>
 public sealed class WriteLease(string masterName, string runId, int term, HostPort address, long now, long epoch = 0)
@@ -30,10 +30,10 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     private long _askAt = now;
     private long? _confirmedFrom;
 
-    /// <summary>See <see cref="LeaseRequest.IsDirect"/>.</summary>
+    /// <summary>Whether no proxy or NAT is between the sentinels and the master; see <see cref="LeaseRequest.IsDirect"/>.</summary>
     public bool IsDirect { get; set; }
 
-    /// <summary>Until when writes may be executed; in the past when they may not.</summary>
+    /// <summary>The time until which the lease allows writes; in the past while the master has no lease.</summary>
     public long HeldUntil { get; private set; } = long.MinValue;
 
     /// <summary>
@@ -51,7 +51,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// </summary>
     public long SlotMap { get; private set; }
 
-    /// <summary>See <see cref="LeaseRequest.Establishes"/>.</summary>
+    /// <summary>Whether lease requests ask the sentinels to record the quorum as established; see <see cref="LeaseRequest.Establishes"/>.</summary>
     public bool Establishes { get; set; }
 
     /// <summary>Whether any granting sentinel knows that the quorum is established. Once a majority has persisted that, one always does.</summary>
@@ -66,7 +66,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// <summary>When <see cref="Ask"/> is due.</summary>
     public long NextDeadline => _askAt;
 
-    /// <summary>Makes the next request due at once, because a new sentinel was found.</summary>
+    /// <summary>Makes the next lease request due at once, because a new sentinel was found.</summary>
     public void AskSoon(long now) => _askAt = now;
 
     /// <summary>The message that returns the lease when the node stops being master, so that its successor need not wait.</summary>
@@ -88,12 +88,12 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
             RefusesFrom = now + (HeldUntil == long.MinValue ? FirstWriteWaitMs : WriteWaitMs);
         }
 
-        // Align renewals to the beat. Counted from now, they would drift off it when they are as frequent as retries.
+        // Align lease renewals to the shared timer period. Counted from now, they would drift off it when they are as frequent as retries.
         _askAt = now < HeldUntil ? AlignedPeriod.After(now, RetryMs) : now + RetryMs;
         return new LeaseRequest(masterName, runId, term, now, address, IsDirect) { Epoch = Epoch, Establishes = Establishes };
     }
 
-    /// <summary>A sentinel has answered.</summary>
+    /// <summary>Records a sentinel's answer to a lease request.</summary>
     public void OnGrant(LeaseGrant grant, long now)
     {
         if (grant.RunId != runId || grant.Term != term)

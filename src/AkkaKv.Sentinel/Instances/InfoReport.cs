@@ -19,7 +19,7 @@ internal sealed class InfoReport
 
     public bool MasterLinkUp { get; private set; }
 
-    /// <summary>-1 s when the replica never had a link, as Redis reports it.</summary>
+    /// <summary>How long the replica's link to its master has been down; -1 s if it never had a link, as Redis reports it.</summary>
     public long MasterLinkDownMs { get; private set; }
 
     public int? Priority { get; private set; }
@@ -127,7 +127,7 @@ internal sealed class InfoReport
         }
     }
 
-    /// <summary><c>ip=…,port=…,state=…</c>, or Redis 2.6's <c>ip,port,state</c>.</summary>
+    /// <summary>Parses a replica's line in a master's INFO: <c>ip=…,port=…,state=…</c>, or Redis 2.6's <c>ip,port,state</c>.</summary>
     private void ReadReplica(ReadOnlySpan<char> value)
     {
         string? host = null;

@@ -13,7 +13,7 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 internal sealed class InstanceLink
 {
-    /// <summary>A node of this cluster learns the id within a second of its start; one that takes longer belongs to another, or is cut off.</summary>
+    /// <summary>How long a node may report its cluster id as pending. A node of this cluster learns the id within a second of its start; a slower node belongs to another cluster, or is cut off.</summary>
     private const long PendingMaxMs = 5_000;
 
     private readonly MonitorState _monitor;
@@ -49,7 +49,7 @@ internal sealed class InstanceLink
 
     public HostPort Address { get; }
 
-    /// <summary>The host's number for the current connection; 0 when there is none.</summary>
+    /// <summary>The number that identifies the current connection to the instance; 0 when there is no connection.</summary>
     public int Number { get; private set; }
 
     public bool IsUp => _state == LinkState.Up;
@@ -223,7 +223,7 @@ internal sealed class InstanceLink
         Send(CommandTag.Info, "INFO");
     }
 
-    /// <summary>Asks for INFO unless an answer is already on its way.</summary>
+    /// <summary>Sends INFO to the instance unless a reply is already on its way.</summary>
     public void RequestInfoSoon()
     {
         if (IsUp && _infoAsked.Count == 0)
@@ -232,7 +232,7 @@ internal sealed class InstanceLink
         }
     }
 
-    /// <summary>Asks for INFO at that time, unless it has been asked for in between.</summary>
+    /// <summary>Schedules an INFO request for the given time, unless INFO is requested earlier.</summary>
     public void RequestInfoBy(long time) => _infoWantedAt = Math.Min(_infoWantedAt, time);
 
     public void Send(CommandTag tag, params string[] arguments)
@@ -277,7 +277,7 @@ internal sealed class InstanceLink
     /// <summary>Records a busy notice: the instance is alive, but too busy to answer PING.</summary>
     public void OnBusyNotice()
     {
-        // A master that is busy most of the time answers few PINGs: these messages are all that shows how overloaded its machine is.
+        // A master that is busy most of the time answers few PINGs, so only its busy notices show how overloaded its machine is.
         NoteLateness();
         _atWorkAt = _monitor.Now;
     }

@@ -22,10 +22,10 @@ internal sealed class PeerSentinel
 
     public HostPort Address { get; set; }
 
-    /// <summary>When its last message came, of any kind.</summary>
+    /// <summary>When the peer sentinel's last message of any kind arrived.</summary>
     public long HeardAt { get; set; }
 
-    /// <summary>Its last hello; null before the first.</summary>
+    /// <summary>The peer sentinel's last hello; null before the first.</summary>
     public SentinelHello? Hello { get; set; }
 
     public long HelloAt { get; set; }

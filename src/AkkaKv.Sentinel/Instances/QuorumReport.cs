@@ -21,7 +21,7 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
     /// <summary>The node is a master that cannot reach a majority of the members.</summary>
     public bool IsCutOff { get; init; }
 
-    /// <summary>Flags that are written only while they are set. Older versions ignore them.</summary>
+    /// <summary>The flags of the quorum report in INFO, each written only while it is set. Older versions ignore them.</summary>
     private string Flags => (IsLoading ? "loading=1," : "") + (HasUnmarkedKeys ? "unmarked_keys=1," : "") + (IsCutOff ? "cut_off=1," : "");
 
     /// <summary>Reads INFO's field quorum_standing, <c>epoch=…,whole=…,name=…,members=… …</c>; null: there is no quorum.</summary>

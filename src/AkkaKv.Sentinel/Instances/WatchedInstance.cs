@@ -20,7 +20,7 @@ internal abstract class WatchedInstance
 
     public HostPort Address => Link.Address;
 
-    /// <summary>The address that is reported to clients.</summary>
+    /// <summary>The instance's address as reported to clients.</summary>
     public HostPort ShownAddress => Monitor.Shown(Address);
 
     public string RunId { get; set; } = "";
@@ -33,7 +33,7 @@ internal abstract class WatchedInstance
 
     public long RoleReportedSince { get; private set; }
 
-    /// <summary>When its state was last learned, by INFO or by its own message.</summary>
+    /// <summary>When the instance's state was last learned, from INFO or from a status that it pushed.</summary>
     public long? RefreshedAt { get; set; }
 
     /// <summary>When the instance last pushed its status; null for a server that only answers INFO.</summary>
@@ -42,7 +42,7 @@ internal abstract class WatchedInstance
     /// <summary>Whether the instance has recently pushed its status.</summary>
     public bool PushesStatus => StatusAt is { } at && Monitor.Now - at <= 3 * Monitor.Timings.StatusPeriodMs;
 
-    /// <summary>The latest state was requested at this time or later. It decides whether an offset is fresh enough to compare.</summary>
+    /// <summary>The instance's latest state was requested at this time or later, which decides whether its offset is fresh enough to compare.</summary>
     public long? RefreshAskedAt { get; set; }
 
     /// <summary>The instance's quorum member state; null if the shard has no quorum.</summary>
@@ -66,7 +66,7 @@ internal abstract class WatchedInstance
     /// <summary>When SCRIPT KILL was sent during the current down period; null if it was not.</summary>
     public long? ScriptKillSentAt { get; private set; }
 
-    /// <summary>The details that Redis's events show for it.</summary>
+    /// <summary>The description of the instance in Redis Sentinel's events.</summary>
     public abstract string Details { get; }
 
     /// <summary>Whether both entries are the same process, possibly under different names.</summary>

@@ -10,7 +10,7 @@ internal sealed class WatchedMaster : WatchedInstance
     {
     }
 
-    /// <summary>The replica that became the master: same process, same connection.</summary>
+    /// <summary>Creates the master's entry from the promoted replica's entry, keeping the same process and connection.</summary>
     public WatchedMaster(MonitorState monitor, WatchedReplica promoted)
         : base(monitor, promoted.Link, InstanceRole.Master)
     {

@@ -5,16 +5,16 @@ namespace AkkaKv.Sentinel;
 /// <summary>A replica's progress in switching to a new master.</summary>
 internal enum Reconfiguration
 {
-    /// <summary>No command has been sent.</summary>
+    /// <summary>REPLICAOF has not been sent to the replica yet.</summary>
     None,
 
-    /// <summary>REPLICAOF was sent.</summary>
+    /// <summary>REPLICAOF was sent to the replica.</summary>
     Sent,
 
     /// <summary>The replica reports the new master as its master.</summary>
     InProgress,
 
-    /// <summary>Its link to the new master is up, or it is no longer waited for.</summary>
+    /// <summary>The replica's link to the new master is up, or the failover no longer waits for the replica.</summary>
     Done,
 }
 
@@ -35,7 +35,7 @@ internal sealed class WatchedReplica : WatchedInstance
         CameBack = true;
     }
 
-    /// <summary>A replica that stays one, under a new master: its failover state is forgotten.</summary>
+    /// <summary>Creates the entry of a replica that remains a replica under a new master, without its failover state.</summary>
     public WatchedReplica(MonitorState monitor, WatchedReplica former)
         : base(monitor, former.Link, InstanceRole.Replica)
     {

@@ -5,19 +5,19 @@ namespace AkkaKv.Sentinel;
 /// <summary>An unordered set of addresses with value equality, so that messages with the same addresses are equal.</summary>
 public sealed class AddressSet : IEquatable<AddressSet>
 {
-    /// <summary>No address.</summary>
+    /// <summary>The empty set of addresses.</summary>
     public static readonly AddressSet Empty = new([]);
 
     private readonly HostPort[] _addresses;
 
-    /// <summary>The set of these addresses.</summary>
+    /// <summary>Creates a set of the given addresses.</summary>
     public AddressSet(IEnumerable<HostPort> addresses) =>
         _addresses = [.. addresses.Distinct().OrderBy(address => address.Host, StringComparer.Ordinal).ThenBy(address => address.Port)];
 
-    /// <summary>The addresses, always in the same order.</summary>
+    /// <summary>The addresses in the set, always in the same order.</summary>
     public IReadOnlyList<HostPort> Addresses => _addresses;
 
-    /// <summary>Whether this address is one of them.</summary>
+    /// <summary>Whether the set contains the address.</summary>
     public bool Contains(HostPort address) => _addresses.AsSpan().Contains(address);
 
     /// <inheritdoc/>

@@ -18,12 +18,12 @@ public enum InstanceRole
 /// </summary>
 /// <param name="Address">Where the node listens for clients.</param>
 /// <param name="RunId">The node's run id, 40 hexadecimal digits.</param>
-/// <param name="Role">Its role.</param>
-/// <param name="MasterAddress">The master it follows; null for a master.</param>
-/// <param name="MasterLinkUp">Whether its link to that master is up.</param>
-/// <param name="MasterLinkDownMs">For how long that link has been down, in milliseconds; 0 when it is up.</param>
-/// <param name="ReplicationOffset">How much of the replication stream it has.</param>
-/// <param name="Priority">Its replica-priority; 0 means never promote.</param>
+/// <param name="Role">Whether the node is a master or a replica.</param>
+/// <param name="MasterAddress">The master that the node replicates from; null if the node is a master.</param>
+/// <param name="MasterLinkUp">Whether the replica's link to its master is up.</param>
+/// <param name="MasterLinkDownMs">How long the replica's link to its master has been down, in milliseconds; 0 while the link is up.</param>
+/// <param name="ReplicationOffset">The node's replication offset.</param>
+/// <param name="Priority">The node's replica-priority; 0 means never promote.</param>
 public sealed record NodeStatus(
     HostPort Address,
     string RunId,

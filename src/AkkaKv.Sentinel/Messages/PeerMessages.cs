@@ -23,16 +23,16 @@ public enum FailoverPhase
 /// <c>__sentinel__:hello</c> and SENTINEL IS-MASTER-DOWN-BY-ADDR carry together.
 /// </summary>
 /// <param name="MasterName">The master's name.</param>
-/// <param name="SenderId">The sender's id.</param>
-/// <param name="SenderAddress">Where clients reach the sender.</param>
-/// <param name="CurrentEpoch">The newest epoch the sender knows.</param>
+/// <param name="SenderId">The id of the sentinel that sends the hello.</param>
+/// <param name="SenderAddress">The address at which clients reach the sending sentinel.</param>
+/// <param name="CurrentEpoch">The newest election epoch that the sending sentinel knows.</param>
 /// <param name="MasterAddress">The master's address in the sender's configuration.</param>
-/// <param name="ConfigEpoch">The epoch of that configuration.</param>
-/// <param name="MasterDown">Whether the sender sees the master at that address subjectively down.</param>
+/// <param name="ConfigEpoch">The epoch in which the master address in this hello was decided.</param>
+/// <param name="MasterDown">Whether the sending sentinel sees the master as subjectively down.</param>
 /// <param name="Leader">The candidate that the sender last voted for; empty for none.</param>
-/// <param name="LeaderEpoch">The epoch of that vote.</param>
-/// <param name="Phase">The sender's own failover.</param>
-/// <param name="FailoverEpoch">The epoch of that failover; 0 for none.</param>
+/// <param name="LeaderEpoch">The epoch of the sending sentinel's last vote.</param>
+/// <param name="Phase">The phase of the failover that the sending sentinel runs, if any.</param>
+/// <param name="FailoverEpoch">The epoch of the failover that the sending sentinel runs; 0 for none.</param>
 public sealed record SentinelHello(
     string MasterName,
     string SenderId,
@@ -70,7 +70,7 @@ public sealed record CandidacyNotice(string MasterName, string SenderId) : PeerM
 /// <summary>The sender has removed a dead replica on SENTINEL FORGET. Receivers that also see it down remove it too.</summary>
 public sealed record ReplicaForgotten(string MasterName, string SenderId, HostPort Address) : PeerMessage(MasterName, SenderId);
 
-/// <summary>The sender is a candidate in this epoch and knows the configuration of that config epoch.</summary>
+/// <summary>A candidate's request for a vote in an election epoch. It includes the epoch of the candidate's master configuration.</summary>
 public sealed record VoteRequest(string MasterName, string SenderId, long Epoch, long ConfigEpoch) : PeerMessage(MasterName, SenderId)
 {
     /// <summary>

@@ -2,28 +2,28 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Something the host must do. Effects are performed strictly in the order of the outbox.</summary>
+/// <summary>An action that a master's monitor asks its host to perform. Effects are performed strictly in the order of the outbox.</summary>
 public abstract record SentinelEffect;
 
-/// <summary>Connect to the address; answer with <see cref="LinkOpened"/> or <see cref="LinkLost"/> for that number.</summary>
+/// <summary>Connect to the address, and report <see cref="LinkOpened"/> or <see cref="LinkLost"/> with the same link number.</summary>
 public sealed record OpenLink(int Link, HostPort Address) : SentinelEffect;
 
-/// <summary>Drop the link without a further input for it.</summary>
+/// <summary>Close a connection, and report no further events for it to the monitor.</summary>
 public sealed record CloseLink(int Link) : SentinelEffect;
 
 /// <summary>The purpose of a command, which is passed back with its reply.</summary>
 public enum CommandTag
 {
-    /// <summary>Its reply is of no interest.</summary>
+    /// <summary>A command whose reply the monitor ignores.</summary>
     Discard,
 
     /// <summary>AUTH and CLIENT SETNAME of a new connection; the reply does not matter.</summary>
     Introduction,
 
-    /// <summary>PING.</summary>
+    /// <summary>A PING to a watched instance or to another sentinel.</summary>
     Ping,
 
-    /// <summary>INFO.</summary>
+    /// <summary>An INFO request to a watched instance.</summary>
     Info,
 
     /// <summary>The EXEC that ends a change of role.</summary>
@@ -42,7 +42,7 @@ public sealed record SendCommand(int Link, CommandTag Tag, IReadOnlyList<string>
 /// <summary>Persist this state. No later effect may be performed before it is durable, because a forgotten vote can be cast twice.</summary>
 public sealed record Persist(MasterState State) : SentinelEffect;
 
-/// <summary>Send to one peer, by its id.</summary>
+/// <summary>Send a message to one peer sentinel, identified by its id.</summary>
 public sealed record TellPeer(string PeerId, PeerMessage Message) : SentinelEffect;
 
 /// <summary>Send to every sentinel the host knows, whether the monitor has met it or not.</summary>
@@ -54,23 +54,23 @@ public sealed record GrantLease(HostPort Address, LeaseGrant Grant) : SentinelEf
 /// <summary>The severity of an event, as in Redis's log.</summary>
 public enum EventLevel
 {
-    /// <summary>Log mark <c>.</c>; not published.</summary>
+    /// <summary>The debug level, with log mark <c>.</c>; such events are not published.</summary>
     Debug,
 
-    /// <summary>Log mark <c>-</c>; published like the higher levels.</summary>
+    /// <summary>The verbose level, with log mark <c>-</c>; such events are published like those of higher levels.</summary>
     Verbose,
 
-    /// <summary>Log mark <c>*</c>.</summary>
+    /// <summary>The notice level, with log mark <c>*</c>.</summary>
     Notice,
 
-    /// <summary>Log mark <c>#</c>.</summary>
+    /// <summary>The warning level, with log mark <c>#</c>.</summary>
     Warning,
 }
 
 /// <summary>Log <c>channel message</c> and publish the message on the channel to the subscribers of the sentinel's RESP port.</summary>
 public sealed record PublishEvent(EventLevel Level, string Channel, string Message) : SentinelEffect;
 
-/// <summary>A line for the log alone.</summary>
+/// <summary>Write a line to the log without publishing an event.</summary>
 public sealed record WriteLog(EventLevel Level, string Line) : SentinelEffect;
 
 /// <summary>Announce a new master to routers and data nodes. This happens as soon as it is decided, before the leader's +switch-master event.</summary>
@@ -98,11 +98,11 @@ public sealed record CrashProcess : SentinelEffect;
 
 /// <summary>One line of INFO sentinel.</summary>
 /// <param name="Name">The master's name.</param>
-/// <param name="Status"><c>ok</c>, <c>sdown</c> or <c>odown</c>.</param>
+/// <param name="Status">The master's status: <c>ok</c>, <c>sdown</c> or <c>odown</c>.</param>
 /// <param name="Address">The master address that clients are given.</param>
-/// <param name="Replicas">Known replicas.</param>
-/// <param name="Sentinels">Known sentinels, this one included.</param>
-/// <param name="ConfigEpoch">The epoch in which the address was decided.</param>
+/// <param name="Replicas">The number of the master's known replicas.</param>
+/// <param name="Sentinels">The number of sentinels known to watch the master, this sentinel included.</param>
+/// <param name="ConfigEpoch">The epoch in which the master's address was decided.</param>
 /// <param name="InTilt">Whether this monitor distrusts its clock.</param>
 public sealed record MasterSummary(
     string Name, string Status, HostPort Address, int Replicas, int Sentinels, long ConfigEpoch, bool InTilt)

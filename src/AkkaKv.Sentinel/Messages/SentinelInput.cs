@@ -8,14 +8,14 @@ public abstract record SentinelInput;
 /// <summary>A timer input: <see cref="MasterMonitor.NextDeadline"/> was reached.</summary>
 public sealed record TimePassed : SentinelInput
 {
-    /// <summary>The only instance.</summary>
+    /// <summary>The shared instance of the timer input.</summary>
     public static TimePassed Instance { get; } = new();
 }
 
 /// <summary>The connection requested by <see cref="OpenLink"/> is established.</summary>
 public sealed record LinkOpened(int Link) : SentinelInput
 {
-    /// <summary>The address of this side; empty when it does not matter.</summary>
+    /// <summary>The local address of the opened connection; empty when it does not matter.</summary>
     public string LocalHost { get; init; } = "";
 }
 
@@ -41,20 +41,20 @@ public sealed record LinkLost(int Link, LinkFailure Reason) : SentinelInput;
 /// <summary>The reply types that sentinels distinguish.</summary>
 public enum ReplyKind
 {
-    /// <summary>A status line.</summary>
+    /// <summary>A RESP simple string reply, such as <c>+OK</c>.</summary>
     Status,
 
-    /// <summary>An error line.</summary>
+    /// <summary>A RESP error reply.</summary>
     Error,
 
-    /// <summary>A bulk or verbatim string.</summary>
+    /// <summary>A RESP bulk or verbatim string reply.</summary>
     Text,
 
-    /// <summary>Anything else; the text is empty.</summary>
+    /// <summary>Any other kind of reply; its text is empty.</summary>
     Other,
 }
 
-/// <summary>The reply to the oldest unanswered <see cref="SendCommand"/> of that link.</summary>
+/// <summary>The reply to the oldest unanswered <see cref="SendCommand"/> on a link.</summary>
 public sealed record ReplyArrived(int Link, CommandTag Tag, ReplyKind Kind, string Text) : SentinelInput;
 
 /// <summary>A peer's message arrived.</summary>
@@ -63,14 +63,14 @@ public sealed record PeerMessageArrived(PeerMessage Message) : SentinelInput;
 /// <summary>
 /// A Redis Sentinel's greeting: a message of the channel <c>__sentinel__:hello</c> of an instance, or of this sentinel's own port.
 /// </summary>
-/// <param name="Payload">The message as it was published.</param>
+/// <param name="Payload">The Redis Sentinel's hello message, as it was published.</param>
 public sealed record RedisHelloArrived(string Payload) : SentinelInput;
 
 /// <summary>The reply to the oldest unanswered <see cref="CommandTag.Opinion"/> of that link.</summary>
-/// <param name="Link">The link.</param>
+/// <param name="Link">The number of the connection on which the reply arrived.</param>
 /// <param name="IsDown">Whether the other sentinel sees the master down.</param>
-/// <param name="Leader">The candidate that it last voted for; empty for none.</param>
-/// <param name="LeaderEpoch">The epoch of that vote.</param>
+/// <param name="Leader">The candidate that the other sentinel last voted for; empty for none.</param>
+/// <param name="LeaderEpoch">The epoch of the other sentinel's last vote.</param>
 public sealed record MasterDownReplyArrived(int Link, bool IsDown, string Leader, long LeaderEpoch) : SentinelInput;
 
 /// <summary>A user accepts that acknowledged writes are lost: the next master need not prove that it has them.</summary>
@@ -80,13 +80,13 @@ public sealed record LossAccepted : SentinelInput
 }
 
 /// <summary>A replica no longer belongs to this master: SENTINEL FORGET named it, or it reports that it belongs to another shard.</summary>
-/// <param name="Address">The replica.</param>
+/// <param name="Address">The address of the removed replica.</param>
 /// <param name="IsElsewhere">The replica itself has reported another shard, and may be alive.</param>
 public sealed record ReplicaRemoved(HostPort Address, bool IsElsewhere = false) : SentinelInput;
 
 /// <summary>The node at the master's address says which shard it belongs to.</summary>
-/// <param name="Address">The node.</param>
-/// <param name="IsElsewhere">It belongs to another shard or to none, as after the loss of its disk.</param>
+/// <param name="Address">The address of the node that reports its shard.</param>
+/// <param name="IsElsewhere">Whether the node belongs to another shard or to none, as after the loss of its disk.</param>
 public sealed record MasterAssignmentReported(HostPort Address, bool IsElsewhere) : SentinelInput;
 
 /// <summary>Cluster gossip knows a sentinel that watches this master too.</summary>
@@ -99,13 +99,13 @@ public sealed record NodeStatusArrived(NodeStatus Status) : SentinelInput;
 /// A busy notice: a data node reports from another thread that it is alive, while its keyspace is occupied by a long command, a large value or loading.
 /// </summary>
 /// <param name="Address">Where the node listens for clients.</param>
-/// <param name="RunId">The node's process.</param>
+/// <param name="RunId">The run id of the busy node's process.</param>
 /// <param name="ForMs">How long the keyspace has been occupied.</param>
 public sealed record NodeBusyReported(HostPort Address, string RunId, long ForMs) : SentinelInput;
 
 /// <summary>A data node or router remembers a later failover than this sentinel does.</summary>
 /// <param name="Master">The master that the failover chose.</param>
-/// <param name="ConfigEpoch">The epoch in which that was decided.</param>
+/// <param name="ConfigEpoch">The epoch of the failover that the node remembers.</param>
 public sealed record NewerConfigurationReported(HostPort Master, long ConfigEpoch) : SentinelInput;
 
 /// <summary>A master asks for a lease, or gives it back.</summary>

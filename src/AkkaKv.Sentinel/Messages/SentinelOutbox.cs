@@ -13,10 +13,10 @@ public sealed class SentinelOutbox : IReadOnlyList<SentinelEffect>
     /// <inheritdoc/>
     public SentinelEffect this[int index] => _effects[index];
 
-    /// <summary>Appends an effect.</summary>
+    /// <summary>Appends an effect for the monitor's host to perform.</summary>
     public void Add(SentinelEffect effect) => _effects.Add(effect);
 
-    /// <summary>Forgets the effects; the host has performed them.</summary>
+    /// <summary>Empties the outbox after its effects have been performed.</summary>
     public void Clear() => _effects.Clear();
 
     /// <inheritdoc/>

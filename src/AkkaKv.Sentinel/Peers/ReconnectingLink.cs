@@ -15,7 +15,7 @@ internal sealed class ReconnectingLink(MonitorState monitor, HostPort address)
 
     public HostPort Address { get; } = address;
 
-    /// <summary>The host's number for the current connection; 0 when there is none.</summary>
+    /// <summary>The number that identifies the current connection; 0 when there is no connection.</summary>
     public int Number { get; private set; }
 
     public bool IsUp => Number != 0 && !_isConnecting;

@@ -17,7 +17,7 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
 
     public bool SeesMasterDown { get; private set; }
 
-    /// <summary>When it last answered a down query; null before the first answer.</summary>
+    /// <summary>When the Redis Sentinel last answered whether it sees the master down; null before the first answer.</summary>
     public long? OpinionAt { get; private set; }
 
     public long NextDeadline => Link.IsUp ? Math.Min(_pingedAt + PingPeriodMs, AskDueAt) : Link.NextDeadline;
@@ -72,7 +72,7 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
         }
     }
 
-    /// <summary>Records an answer. Returns the epoch of the vote request; 0 for a plain down query.</summary>
+    /// <summary>Records a Redis Sentinel's answer to IS-MASTER-DOWN-BY-ADDR. Returns the epoch of the vote request; 0 for a plain down query.</summary>
     public long Answered(MasterDownReplyArrived opinion)
     {
         Link.Heard();

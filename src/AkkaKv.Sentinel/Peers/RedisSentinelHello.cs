@@ -10,7 +10,7 @@ namespace AkkaKv.Sentinel;
 public sealed record RedisSentinelHello(
     string SenderId, HostPort SenderAddress, long CurrentEpoch, string MasterName, HostPort MasterAddress, long ConfigEpoch)
 {
-    /// <summary>The channel.</summary>
+    /// <summary>The pub/sub channel on which Redis Sentinels publish their hellos.</summary>
     public const string Channel = "__sentinel__:hello";
 
     private const int FieldCount = 8;
@@ -32,7 +32,7 @@ public sealed record RedisSentinelHello(
             fields[2], new HostPort(fields[0], senderPort), currentEpoch, fields[4], new HostPort(fields[5], masterPort), configEpoch);
     }
 
-    /// <summary>The form that is published.</summary>
+    /// <summary>The hello as published: eight comma-separated fields.</summary>
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
         $"{SenderAddress.Host},{SenderAddress.Port},{SenderId},{CurrentEpoch},{MasterName},{MasterAddress.Host},{MasterAddress.Port},{ConfigEpoch}");

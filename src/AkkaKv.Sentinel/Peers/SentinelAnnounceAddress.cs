@@ -11,7 +11,7 @@ internal sealed class SentinelAnnounceAddress(MonitorState monitor)
     private readonly HashSet<HostPort> _told = [];
     private string _localHost = "";
 
-    /// <summary>A connection was established from this address.</summary>
+    /// <summary>Records the local address from which this sentinel has opened a connection.</summary>
     public void ConnectedFrom(string host)
     {
         if (host.Length > 0 && (_localHost.Length == 0 || !IsLoopback(host)))
@@ -20,7 +20,7 @@ internal sealed class SentinelAnnounceAddress(MonitorState monitor)
         }
     }
 
-    /// <summary>The address to announce now.</summary>
+    /// <summary>The address that this sentinel should now announce to Redis Sentinels.</summary>
     public HostPort Announce()
     {
         var address = monitor.Identity.Address;
@@ -33,7 +33,7 @@ internal sealed class SentinelAnnounceAddress(MonitorState monitor)
         return address;
     }
 
-    /// <summary>Whether this sentinel has announced that address, so that a hello from it may be its own.</summary>
+    /// <summary>Whether this sentinel has ever announced the given address, so that a hello with that address may be its own.</summary>
     public bool WasAnnounced(HostPort address) => _told.Contains(address);
 
     private static bool IsLoopback(string host) => host == "::1" || host.StartsWith("127.", StringComparison.Ordinal);

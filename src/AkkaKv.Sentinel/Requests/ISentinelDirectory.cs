@@ -9,16 +9,16 @@ public interface ISentinelDirectory
     /// <summary>The watched masters, by name.</summary>
     IReadOnlyList<MasterSummary> Masters { get; }
 
-    /// <summary>Periods and timeouts in force.</summary>
+    /// <summary>The sentinel's current periods and timeouts.</summary>
     SentinelTimings Timings { get; }
 
-    /// <summary>Options in force.</summary>
+    /// <summary>The sentinel's current options (SENTINEL CONFIG).</summary>
     SentinelOptions Options { get; }
 
-    /// <summary>Monotonic milliseconds.</summary>
+    /// <summary>The current time in monotonic milliseconds.</summary>
     long NowMs { get; }
 
-    /// <summary>Users' scripts that run or wait.</summary>
+    /// <summary>The notification and reconfiguration scripts that are running or queued.</summary>
     IReadOnlyList<ScriptJob> Scripts { get; }
 
     /// <summary>The planned slot moves and shard assignments, one per line.</summary>
@@ -27,28 +27,28 @@ public interface ISentinelDirectory
     /// <summary>SIMULATE-FAILURE's flags: 1 crash after election, 2 crash after promotion.</summary>
     int SimulatedFailures { get; }
 
-    /// <summary>Begins to watch a master, and remembers it.</summary>
+    /// <summary>Starts watching a master, and records that in the sentinel's state.</summary>
     void Watch(MasterSettings settings);
 
-    /// <summary>Stops watching, and remembers that.</summary>
+    /// <summary>Stops watching a master, and records that in the sentinel's state.</summary>
     void Unwatch(string masterName);
 
     /// <summary>Resets the monitor of a master.</summary>
     void Reset(string masterName);
 
-    /// <summary>Puts new timings in force everywhere.</summary>
+    /// <summary>Applies new periods and timeouts to the sentinel and all its monitors.</summary>
     void ChangeTimings(SentinelTimings timings);
 
-    /// <summary>Puts new options in force.</summary>
+    /// <summary>Applies new sentinel-wide options.</summary>
     void ChangeOptions(SentinelOptions options);
 
-    /// <summary>Sets SIMULATE-FAILURE's flags everywhere.</summary>
+    /// <summary>Sets the flags of SENTINEL SIMULATE-FAILURE in all monitors.</summary>
     void SimulateFailures(int flags);
 
-    /// <summary>Writes the state to disk now. Returns null on success, or the error.</summary>
+    /// <summary>Writes the sentinel's state to disk now. Returns null on success, or the error.</summary>
     string? Flush();
 
-    /// <summary>Whether there is such a file and this process may execute it.</summary>
+    /// <summary>Whether a file exists at the path and this process may execute it.</summary>
     bool CanExecute(string path);
 
     /// <summary>Whether a host name can be resolved, as SENTINEL MONITOR demands.</summary>

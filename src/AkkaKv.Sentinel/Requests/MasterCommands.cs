@@ -7,10 +7,10 @@ public static class MasterCommands
 {
     /// <summary>Executes a subcommand whose target is this monitor.</summary>
     /// <param name="monitor">The master's monitor.</param>
-    /// <param name="now">Monotonic milliseconds.</param>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
     /// <param name="request">SENTINEL and its arguments; the number of arguments was checked.</param>
-    /// <param name="reply">Where the reply goes. It must not be sent before the effects are performed.</param>
-    /// <param name="outbox">Effects are appended.</param>
+    /// <param name="reply">Receives the reply, which must not be sent before the effects are performed.</param>
+    /// <param name="outbox">Receives the effects that the caller must perform.</param>
     public static void Execute(MasterMonitor monitor, long now, SentinelArguments request, ReplyWriter reply, SentinelOutbox outbox)
     {
         monitor.Step(now, TimePassed.Instance, outbox);

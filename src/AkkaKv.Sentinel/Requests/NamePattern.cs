@@ -3,7 +3,7 @@ namespace AkkaKv.Sentinel;
 /// <summary>Redis's glob patterns over names of masters and channels: <c>*</c>, <c>?</c>, <c>[a-c]</c>, <c>[^x]</c>, <c>\</c> to escape.</summary>
 public static class NamePattern
 {
-    /// <summary>Whether the whole text matches.</summary>
+    /// <summary>Whether the whole text matches the glob pattern.</summary>
     public static bool Matches(ReadOnlySpan<char> pattern, ReadOnlySpan<char> text)
     {
         var p = 0;

@@ -12,7 +12,7 @@ internal static class ScriptOptions
         "ERR Reconfiguration of scripts path is denied for security reasons. Check the deny-scripts-reconfig configuration "
         + "directive in your Sentinel configuration";
 
-    /// <summary>False when the request is refused; then the reply is written.</summary>
+    /// <summary>Checks whether a SENTINEL SET request may set its script options. If not, writes the error reply and returns false.</summary>
     public static bool Allow(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
     {
         for (var index = 3; index + 1 < request.Count; index += request.Is(index, "rename-command") ? 3 : 2)

@@ -9,7 +9,7 @@ public sealed class SentinelArguments
 {
     private readonly string[] _items;
 
-    /// <summary>Copies the request.</summary>
+    /// <summary>Copies a request's arguments out of the input buffer.</summary>
     public SentinelArguments(in Arguments request)
     {
         _items = new string[request.Count];
@@ -22,16 +22,16 @@ public sealed class SentinelArguments
     /// <summary>Creates a request from its arguments.</summary>
     public SentinelArguments(params string[] items) => _items = items;
 
-    /// <summary>An argument counted from the end.</summary>
+    /// <summary>The request's argument at an index that may count from the end.</summary>
     public string this[Index index] => _items[index];
 
     /// <summary>The number of arguments, including the command's name.</summary>
     public int Count => _items.Length;
 
-    /// <summary>An argument; 0 is the command's name.</summary>
+    /// <summary>The request's argument at an index; 0 is the command's name.</summary>
     public string this[int index] => _items[index];
 
-    /// <summary>The arguments from this index on.</summary>
+    /// <summary>The request's arguments from the given index on.</summary>
     public ReadOnlySpan<string> From(int index) => _items.AsSpan(index);
 
     /// <summary>The request as bytes, for the command handlers shared with data nodes.</summary>
@@ -46,13 +46,13 @@ public sealed class SentinelArguments
         return new OwnedArguments(items).View;
     }
 
-    /// <summary>Whether the argument is this word, in any case.</summary>
+    /// <summary>Whether the argument at an index equals the word, ignoring case.</summary>
     public bool Is(int index, string word) => _items[index].Equals(word, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>A whole number as Redis reads it; false for anything else.</summary>
+    /// <summary>Parses an argument as an integer by Redis's rules; returns false if it is not one.</summary>
     public bool TryNumber(int index, out long number) => TryParse(_items[index], out number);
 
-    /// <summary>A whole number without sign, space or leading zeros, except a leading minus.</summary>
+    /// <summary>Parses an integer that has no plus sign, spaces or leading zeros; a leading minus is allowed.</summary>
     public static bool TryParse(string text, out long number) =>
         long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number)
         && number.ToString(CultureInfo.InvariantCulture) == text;

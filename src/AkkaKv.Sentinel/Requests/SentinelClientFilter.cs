@@ -8,7 +8,7 @@ public static class SentinelClientFilter
 {
     private const string Syntax = "ERR syntax error";
 
-    /// <summary>CLIENT LIST [TYPE type | ID id…]. Returns what is wrong, or null.</summary>
+    /// <summary>Parses the filter of CLIENT LIST [TYPE type | ID id…]. Returns the error text, or null if the arguments are valid.</summary>
     public static string? ForList(SentinelArguments request, out Func<SentinelSession, bool> matches)
     {
         matches = _ => true;
@@ -41,7 +41,7 @@ public static class SentinelClientFilter
         return null;
     }
 
-    /// <summary>CLIENT KILL with the filters ID, ADDR, LADDR, TYPE, USER and SKIPME, which must all be met. Returns what is wrong, or null.</summary>
+    /// <summary>Parses CLIENT KILL's filters ID, ADDR, LADDR, TYPE, USER and SKIPME, which must all match. Returns the error text, or null if the arguments are valid.</summary>
     public static string? ForKill(SentinelArguments request, SentinelSession killer, PortAccess users, out Func<SentinelSession, bool> matches)
     {
         var conditions = new List<Func<SentinelSession, bool>>();

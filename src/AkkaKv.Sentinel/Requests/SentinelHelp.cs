@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>SENTINEL HELP, from the rows of the table.</summary>
+/// <summary>Builds the reply to SENTINEL HELP from the table of subcommands.</summary>
 internal static class SentinelHelp
 {
     public static void Write(ReplyWriter reply)

@@ -5,23 +5,23 @@ using AkkaKv.Commands;
 namespace AkkaKv.Sentinel;
 
 /// <summary>The process statistics that a sentinel shows in INFO.</summary>
-/// <param name="RunId">40 hexadecimal digits, new at every start.</param>
-/// <param name="ProcessId">The process id.</param>
-/// <param name="Port">The RESP port.</param>
-/// <param name="UptimeSeconds">Seconds since the start.</param>
-/// <param name="Executable">The program's path.</param>
-/// <param name="ConnectedClients">Clients of the RESP port now.</param>
-/// <param name="ConnectionsReceived">Clients of the RESP port since the start.</param>
-/// <param name="CommandsProcessed">Requests since the start.</param>
+/// <param name="RunId">The sentinel's run id: 40 hexadecimal digits, new at every start.</param>
+/// <param name="ProcessId">The sentinel's process id.</param>
+/// <param name="Port">The sentinel's RESP port.</param>
+/// <param name="UptimeSeconds">Seconds since the sentinel started.</param>
+/// <param name="Executable">The path of the sentinel's executable.</param>
+/// <param name="ConnectedClients">The number of clients connected to the sentinel's RESP port.</param>
+/// <param name="ConnectionsReceived">The number of connections that the sentinel has accepted since its start.</param>
+/// <param name="CommandsProcessed">The number of commands that the sentinel has processed since its start.</param>
 /// <param name="NetInputBytes">Bytes received from clients.</param>
 /// <param name="NetOutputBytes">Bytes sent to clients.</param>
-/// <param name="SubscribedChannels">Clients that listen to events.</param>
-/// <param name="CpuSystemSeconds">Processor time in the kernel.</param>
-/// <param name="CpuUserSeconds">Processor time outside it.</param>
+/// <param name="SubscribedChannels">The number of clients that are subscribed to the sentinel's events.</param>
+/// <param name="CpuSystemSeconds">The CPU time used in kernel mode, in seconds.</param>
+/// <param name="CpuUserSeconds">The CPU time used in user mode, in seconds.</param>
 /// <param name="TiltSinceSeconds">How long TILT has lasted; -1 when there is none.</param>
 /// <param name="SimulatedFailures">SIMULATE-FAILURE's flags.</param>
-/// <param name="RunningScripts">Users' scripts that run now.</param>
-/// <param name="QueuedScripts">Users' scripts that run or wait.</param>
+/// <param name="RunningScripts">The number of notification and reconfiguration scripts that are running.</param>
+/// <param name="QueuedScripts">The number of notification and reconfiguration scripts that are running or queued.</param>
 public sealed record SentinelFacts(
     string RunId,
     int ProcessId,
@@ -59,7 +59,7 @@ public static class SentinelInfo
 {
     private static readonly string[] Sections = ["server", "clients", "stats", "cpu", "sentinel"];
 
-    /// <summary>The text for the sections asked for; none, <c>default</c>, <c>all</c> or <c>everything</c> means all.</summary>
+    /// <summary>Builds a sentinel's INFO text for the requested sections. No section, <c>default</c>, <c>all</c> or <c>everything</c> selects all sections.</summary>
     public static string Write(ReadOnlySpan<string> asked, SentinelFacts facts, IReadOnlyList<MasterSummary> masters)
     {
         var wanted = asked.ToArray().Select(section => section.ToLowerInvariant()).ToHashSet();

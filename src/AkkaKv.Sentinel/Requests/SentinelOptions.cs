@@ -27,7 +27,7 @@ public sealed record SentinelOptions
     /// <summary>Space-separated names of the shards that are excluded from balancing.</summary>
     public string BalanceExcept { get; init; } = "";
 
-    /// <summary>See <see cref="SentinelState.AwaitsRestore"/>. It can only be turned off.</summary>
+    /// <summary>Whether the cluster still waits for a restore; see <see cref="SentinelState.AwaitsRestore"/>. The option can only be turned off.</summary>
     public bool AwaitsRestore { get; init; }
 
     /// <summary>Whether SENTINEL SET may not change scripts. Only the configuration can set this, never a client.</summary>
@@ -52,7 +52,7 @@ public sealed record SentinelOptions
         yield return ("awaits-restore", AwaitsRestore ? "yes" : "no");
     }
 
-    /// <summary>Whether there is such an option.</summary>
+    /// <summary>Whether SENTINEL CONFIG has an option with this name.</summary>
     public bool Has(string name) => List().Any(option => option.Name == name);
 
     /// <summary>A copy with one option changed; null if the value is invalid.</summary>
@@ -72,7 +72,7 @@ public sealed record SentinelOptions
         _ => null,
     };
 
-    /// <summary>The form for logs, without the password.</summary>
+    /// <summary>Describes the sentinel's options for the log, without the password.</summary>
     public override string ToString() => $"announce {AnnounceIp}:{AnnouncePort}";
 
     private static bool? YesOrNo(string value) => value.ToLowerInvariant() switch

@@ -17,7 +17,7 @@ public static class SentinelPortTable
         "command", "command|count", "command|docs", "command|getkeys", "command|getkeysandflags", "command|help", "command|info", "command|list",
         "hello", "info", "ping", "psubscribe", "publish", "punsubscribe", "role", "shutdown", "subscribe", "unsubscribe");
 
-    /// <summary>The table.</summary>
+    /// <summary>The command table of a sentinel's port.</summary>
     public static CommandTable Value { get; } = CommandTable.ForPort(
         Shared,
         CommandGroup.Sentinel,
@@ -29,7 +29,7 @@ public static class SentinelPortTable
 
     private static CommandRow Row(SentinelSubcommand subcommand)
     {
-        // An optional last word makes Redis's arity a minimum.
+        // A subcommand with an optional last argument has a minimum arity, which Redis writes as a negative number.
         var arity = subcommand.LastWord is null ? subcommand.Arity : -subcommand.Arity;
         // Subcommands that Redis lacks get a version later than any Redis release.
         var since = subcommand.Since == "AkkaKv" ? "99.0.0" : subcommand.Since;

@@ -6,13 +6,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The caller's next step after a request.</summary>
+/// <summary>What the caller must do after a sentinel's client session has handled a request.</summary>
 public enum SessionResult
 {
-    /// <summary>The reply is written.</summary>
+    /// <summary>The session has written the reply; nothing else is needed.</summary>
     Replied,
 
-    /// <summary>The reply is written; then the connection is closed.</summary>
+    /// <summary>The session has written the reply, and the connection must be closed after sending it.</summary>
     Close,
 
     /// <summary>The sentinel must handle the request: SENTINEL, INFO, ROLE, SHUTDOWN, PUBLISH, CLIENT LIST, CLIENT KILL. No reply is written yet.</summary>
@@ -26,13 +26,13 @@ public sealed class SentinelSession
     private readonly PortLogin _login;
     private readonly SentinelSubscriptions _subscriptions;
 
-    /// <summary>A new connection.</summary>
-    /// <param name="id">Its number, shown by CLIENT ID and HELLO.</param>
+    /// <summary>Creates the session of a new client connection to the sentinel.</summary>
+    /// <param name="id">The client id, shown by CLIENT ID and HELLO.</param>
     /// <param name="address">The client's address.</param>
-    /// <param name="localAddress">The address that it connected to.</param>
-    /// <param name="connectedAt">Monotonic milliseconds.</param>
-    /// <param name="access">The users.</param>
-    /// <param name="output">Where replies and events go.</param>
+    /// <param name="localAddress">The sentinel's address that the client connected to.</param>
+    /// <param name="connectedAt">When the client connected, in monotonic milliseconds.</param>
+    /// <param name="access">The ACL users of the sentinel's port.</param>
+    /// <param name="output">The buffer that receives the client's replies and events.</param>
     public SentinelSession(long id, string address, string localAddress, long connectedAt, PortAccess access, OutputBuffer output)
     {
         Id = id;
@@ -46,7 +46,7 @@ public sealed class SentinelSession
         _subscriptions = new SentinelSubscriptions(Reply);
     }
 
-    /// <summary>The connection's number.</summary>
+    /// <summary>The client id, shown by CLIENT ID and HELLO.</summary>
     public long Id { get; }
 
     /// <summary>The socket's file descriptor.</summary>
@@ -170,7 +170,7 @@ public sealed class SentinelSession
                 _subscriptions.Unsubscribe(request.From(1), row.Name == "punsubscribe");
                 break;
             case "publish":
-                // Redis Sentinels send each other hellos this way.
+                // Redis Sentinels send each other hellos by PUBLISH on the hello channel.
                 if (request[1] == RedisSentinelHello.Channel)
                 {
                     return SessionResult.Forward;
@@ -342,7 +342,7 @@ public sealed class SentinelSession
 
                 break;
             case "setinfo":
-                // From Redis 7.2. Current client libraries always send it; the values are ignored.
+                // CLIENT SETINFO exists since Redis 7.2. Current client libraries always send it; the values are ignored.
                 Reply.Ok();
                 break;
             case "info":
@@ -356,7 +356,7 @@ public sealed class SentinelSession
                 Reply.Error("ERR syntax error");
                 break;
             case "getredir":
-                // There are no keys to track.
+                // A sentinel has no keys, so client tracking is always off.
                 Reply.Integer(-1);
                 break;
             case "trackinginfo":
@@ -389,7 +389,7 @@ public sealed class SentinelSession
         return true;
     }
 
-    /// <summary>Redis's error text, with the arguments truncated as in Redis.</summary>
+    /// <summary>Redis's error text for an unknown command, with the arguments truncated as in Redis.</summary>
     private static string UnknownCommand(SentinelArguments request)
     {
         const int ShownMax = 128;

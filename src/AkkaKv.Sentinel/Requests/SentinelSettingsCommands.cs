@@ -64,7 +64,7 @@ internal static class SentinelSettingsCommands
         }
     }
 
-    /// <summary>Sets all options or none.</summary>
+    /// <summary>Runs SENTINEL CONFIG SET, which sets either all given options or none.</summary>
     private static void Set(ISentinelDirectory directory, ReadOnlySpan<string> pairs, ReplyWriter reply)
     {
         var options = directory.Options;

@@ -3,30 +3,30 @@ namespace AkkaKv.Sentinel;
 /// <summary>The component that answers a subcommand of SENTINEL.</summary>
 public enum SentinelCommandTarget
 {
-    /// <summary>The sentinel itself, from what it knows of all its masters.</summary>
+    /// <summary>The sentinel itself answers the subcommand, from its summaries of all masters.</summary>
     Sentinel,
 
-    /// <summary>The monitor of the master that the third argument names.</summary>
+    /// <summary>The monitor of the master named in the third argument answers the subcommand.</summary>
     Master,
 
-    /// <summary>The monitor of the master at an address.</summary>
+    /// <summary>The monitor of the master at the given address answers the subcommand.</summary>
     MasterByAddress,
 
-    /// <summary>Every monitor; the replies are joined.</summary>
+    /// <summary>Every master's monitor answers the subcommand, and the replies are joined.</summary>
     EveryMaster,
 }
 
 /// <summary>One row of the table of SENTINEL's subcommands.</summary>
-/// <param name="Name">Lower case.</param>
+/// <param name="Name">The subcommand's name in lower case.</param>
 /// <param name="Arity">Number of arguments with SENTINEL and the name itself; negative for at least that many, as in COMMAND.</param>
-/// <param name="Target">The component that answers it.</param>
-/// <param name="Since">The version of Redis or Valkey that introduced it; <c>AkkaKv</c> for what Redis does not have.</param>
-/// <param name="Syntax">As HELP shows it.</param>
-/// <param name="Summary">As HELP explains it, line by line.</param>
+/// <param name="Target">The component of the sentinel that answers the subcommand.</param>
+/// <param name="Since">The version of Redis or Valkey that introduced the subcommand; <c>AkkaKv</c> if Redis does not have it.</param>
+/// <param name="Syntax">The subcommand's syntax, as SENTINEL HELP shows it.</param>
+/// <param name="Summary">The subcommand's description in SENTINEL HELP, line by line.</param>
 public sealed record SentinelSubcommand(
     string Name, int Arity, SentinelCommandTarget Target, string Since, string? Syntax, params string[] Summary)
 {
-    /// <summary>All of them, in the order of HELP; aliases and their second forms have no syntax of their own.</summary>
+    /// <summary>All SENTINEL subcommands, in the order of HELP. Aliases and their second forms have no syntax of their own.</summary>
     public static IReadOnlyList<SentinelSubcommand> All { get; } =
     [
         new("accept-data-loss", 3, SentinelCommandTarget.Master, "AkkaKv", "ACCEPT-DATA-LOSS <master-name>",
@@ -110,7 +110,7 @@ public sealed record SentinelSubcommand(
 
     private static readonly Dictionary<string, SentinelSubcommand> ByName = All.ToDictionary(row => row.Name, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The row of a subcommand, whatever its case; null when there is none.</summary>
+    /// <summary>Finds a SENTINEL subcommand by name, ignoring case; null if there is none.</summary>
     public static SentinelSubcommand? Find(string name) => ByName.GetValueOrDefault(name);
 
     /// <summary>An optional last argument. Redis does not know it, so the arity does not count it.</summary>

@@ -49,7 +49,7 @@ internal sealed class SentinelSubscriptions(ReplyWriter reply)
         }
     }
 
-    /// <summary>Writes the event for each subscription that it matches. True when there was one.</summary>
+    /// <summary>Writes an event to the client once for each matching subscription. Returns whether any subscription matched.</summary>
     public bool Publish(string channel, string message)
     {
         var isHeard = false;

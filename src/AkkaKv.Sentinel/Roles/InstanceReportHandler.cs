@@ -9,7 +9,7 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
 
     private long _nodeTimeoutMs;
 
-    /// <summary>See <see cref="InfoRefreshRequested"/>.</summary>
+    /// <summary>Sends INFO to the instances for an operator's status request; see <see cref="InfoRefreshRequested"/>.</summary>
     public void Refresh()
     {
         foreach (var instance in monitor.Instances.Where(instance => monitor.Now - instance.Link.InfoRequestedAt >= RefreshPeriodMs))

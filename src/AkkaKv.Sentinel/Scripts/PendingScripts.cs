@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>SENTINEL PENDING-SCRIPTS.</summary>
+/// <summary>Writes the reply to SENTINEL PENDING-SCRIPTS.</summary>
 internal static class PendingScripts
 {
     public static void Write(IReadOnlyList<ScriptJob> jobs, long now, ReplyWriter reply)

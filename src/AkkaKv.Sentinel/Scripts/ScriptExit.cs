@@ -1,8 +1,8 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>How the process of a script has ended.</summary>
-/// <param name="Code">Its exit code; 0 when a signal ended it.</param>
-/// <param name="Signal">The signal that ended it; 0 for none.</param>
+/// <param name="Code">The script's exit code; 0 if a signal ended the script.</param>
+/// <param name="Signal">The signal that ended the script; 0 for none.</param>
 public readonly record struct ScriptExit(int Code, int Signal)
 {
     private const int SignalBase = 128;

@@ -28,13 +28,13 @@ public sealed class ScriptQueue
     /// <summary>The running and waiting scripts, oldest first.</summary>
     public IReadOnlyList<ScriptJob> Jobs => _jobs;
 
-    /// <summary>How many processes run now.</summary>
+    /// <summary>The number of scripts that are running.</summary>
     public int RunningCount => _jobs.Count(job => job.IsRunning);
 
     /// <summary>When <see cref="Advance"/> must be called next; <see cref="long.MaxValue"/> for never.</summary>
     public long NextDeadline => _jobs.Count == 0 ? long.MaxValue : _jobs.Min(DeadlineOf);
 
-    /// <summary>A script is to be run as soon as there is room.</summary>
+    /// <summary>Queues a script to run as soon as the limit on running scripts allows.</summary>
     public void Schedule(long now, IReadOnlyList<string> arguments, List<ScriptEffect> outbox)
     {
         _jobs.Add(new ScriptJob(++_lastNumber, arguments));
@@ -77,7 +77,7 @@ public sealed class ScriptQueue
         }
     }
 
-    /// <summary>The process of a script runs.</summary>
+    /// <summary>Records that a script's process has started.</summary>
     public void Started(long number, int processId, List<ScriptEffect> outbox)
     {
         if (Find(number) is not { } job)
@@ -102,12 +102,12 @@ public sealed class ScriptQueue
         Advance(now, outbox);
     }
 
-    /// <summary>The process of a script ended.</summary>
-    /// <param name="now">Monotonic milliseconds.</param>
-    /// <param name="number">Which script.</param>
-    /// <param name="exitCode">Its exit code.</param>
-    /// <param name="signal">The signal that ended it; 0 for none.</param>
-    /// <param name="outbox">Effects are appended.</param>
+    /// <summary>Records that a script's process has ended.</summary>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
+    /// <param name="number">The job number of the script that ended.</param>
+    /// <param name="exitCode">The script's exit code.</param>
+    /// <param name="signal">The signal that ended the script; 0 for none.</param>
+    /// <param name="outbox">Receives the effects that the caller must perform.</param>
     public void Ended(long now, long number, int exitCode, int signal, List<ScriptEffect> outbox)
     {
         if (Find(number) is not { } job)

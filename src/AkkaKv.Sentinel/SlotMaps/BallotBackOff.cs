@@ -4,10 +4,10 @@ namespace AkkaKv.Sentinel;
 /// Random back-off between a sentinel's ballots. Each ballot costs every voter an fsync, so slow sentinels that retry quickly would pre-empt each other for
 /// ever.
 /// </summary>
-/// <param name="seed">The random seed.</param>
+/// <param name="seed">The seed for the random pauses between ballots.</param>
 internal sealed class BallotBackOff(ulong seed)
 {
-    /// <summary>The longest pause without contention.</summary>
+    /// <summary>The longest pause between ballots when there is no contention, in milliseconds.</summary>
     public const long ShortMaxMs = 100;
 
     /// <summary>Failed ballots before the back-off starts. Sentinels that start together collide a few times, however fast they are.</summary>

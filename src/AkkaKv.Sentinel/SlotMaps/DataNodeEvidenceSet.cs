@@ -3,10 +3,10 @@ using AkkaKv.Slots;
 namespace AkkaKv.Sentinel;
 
 /// <summary>A data node's evidence about whether its cluster has existed before.</summary>
-/// <param name="ShardName">Its shard; empty where it has none.</param>
-/// <param name="ShardSize">How many nodes that shard is configured to have.</param>
-/// <param name="HasQuorum">Whether the shard needs a majority of them to serve.</param>
-/// <param name="MapVersion">The version of the newest slot map that it has seen; 0: none.</param>
+/// <param name="ShardName">The name of the data node's shard; empty if the node has no shard.</param>
+/// <param name="ShardSize">How many nodes the data node's shard is configured to have.</param>
+/// <param name="HasQuorum">Whether the shard needs a majority of its nodes to serve.</param>
+/// <param name="MapVersion">The version of the newest slot map that the data node has seen; 0 for none.</param>
 public sealed record DataNodeEvidence(string ShardName, int ShardSize, bool HasQuorum, long MapVersion)
 {
     /// <summary>The smallest number of nodes that overlaps every majority of the shard.</summary>
@@ -17,7 +17,7 @@ public sealed record DataNodeEvidence(string ShardName, int ShardSize, bool HasQ
 /// The data nodes' evidence about the cluster's history. Sentinels without state cannot distinguish a new cluster from one whose sentinels lost their disks;
 /// the data nodes can.
 /// </summary>
-/// <remarks>Time is monotonic milliseconds.</remarks>
+/// <remarks>All times in the data nodes' evidence are monotonic milliseconds.</remarks>
 public sealed class DataNodeEvidenceSet
 {
     /// <summary>A node is forgotten after this much silence. Nodes announce themselves every second.</summary>
@@ -108,7 +108,7 @@ public sealed class DataNodeEvidenceSet
 
     private bool CanServe(string shard) => Of(shard) is { Count: > 0 } nodes && nodes.Count >= nodes.Max(node => node.HasQuorum ? node.Half : 1);
 
-    /// <summary>A node without a map may have lost its disk, so it counts only when the whole shard is there.</summary>
+    /// <summary>Whether enough of a shard's nodes have reported which slot map they know. A node without a map may have lost its disk, so it counts only when the whole shard has reported.</summary>
     private bool HasTestified(string shard) =>
         Of(shard) is { Count: > 0 } nodes
             && (nodes.Count(node => node.MapVersion > 0) >= nodes.Max(node => node.Half) || nodes.Count >= nodes.Max(node => node.ShardSize));

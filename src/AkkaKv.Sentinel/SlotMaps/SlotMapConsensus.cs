@@ -62,13 +62,13 @@ public sealed class SlotMapConsensus
     private long _tryAt;
     private long _repeatAt = long.MaxValue;
 
-    /// <summary>Creates the agreement; the first <see cref="Step"/> opens the first ballot soon.</summary>
+    /// <summary>Creates this sentinel's part in the slot map consensus; the first <see cref="Step"/> opens the first ballot soon.</summary>
     /// <param name="myId">This sentinel's id.</param>
-    /// <param name="voters">The configured voters.</param>
-    /// <param name="memory">The persisted state.</param>
+    /// <param name="voters">The sentinels that are configured as voters.</param>
+    /// <param name="memory">This sentinel's persisted consensus state.</param>
     /// <param name="shards">The configured shards, from which the first map is made; empty: there is no map until one is proposed.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="seed">The random seed for the pauses.</param>
+    /// <param name="now">The current time in monotonic milliseconds.</param>
+    /// <param name="seed">The seed for the random pauses between ballots.</param>
     public SlotMapConsensus(string myId, DeclaredVoters voters, SlotConsensusState memory, IReadOnlyList<string> shards, long now, ulong seed)
     {
         _myId = myId;
@@ -93,7 +93,7 @@ public sealed class SlotMapConsensus
     /// <summary>The data nodes' evidence; call <see cref="WitnessesChanged"/> after it changes. Null: there are no data nodes to ask.</summary>
     public DataNodeEvidenceSet? Witnesses { get; init; }
 
-    /// <summary>Why this voter has no map, in words for an operator; null: it has one, or there is none.</summary>
+    /// <summary>Why this sentinel has no slot map yet, worded for an operator; null if it has a map, or the cluster has none.</summary>
     public string? Obstacle => Chosen is not null || HasNone || !MayPropose ? null
         : _missingWitnesses ?? "too few sentinels answer: a majority that kept its state is needed, or else all voters";
 
@@ -142,7 +142,7 @@ public sealed class SlotMapConsensus
         }
     }
 
-    /// <summary>Handles a message, or a timer if it is null, and appends the effects.</summary>
+    /// <summary>Handles a consensus message, or a timer if the message is null, and appends the effects to the outbox.</summary>
     public void Step(long now, SlotMessage? message, List<SlotEffect> outbox)
     {
         _now = Math.Max(now, _now);
@@ -217,7 +217,7 @@ public sealed class SlotMapConsensus
     {
         if (proposed.Ballot < _memory.Promised)
         {
-            // The proposal may be a duplicate.
+            // The slot map proposal may be a duplicate of one that was already accepted.
             Answer(proposed.SenderId, proposed.Ballot == _memory.AcceptedIn
                 ? new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = _memory.Promised == proposed.Ballot.Following() }
                 : new SlotBallotRefused(_myId, proposed.Ballot, _memory.Promised));
@@ -325,7 +325,7 @@ public sealed class SlotMapConsensus
         _proposed = next?.Version == (newest?.Version ?? 0) + 1 ? next : newest;
         if (_proposed is null)
         {
-            // There is nothing to agree on.
+            // No slot map exists or is proposed, so there is nothing to agree on.
             _hasNone = true;
             End();
             return;
@@ -404,7 +404,7 @@ public sealed class SlotMapConsensus
         }
     }
 
-    /// <summary>Whether these are all voters, or a majority of voters that cannot have lost their state.</summary>
+    /// <summary>Whether the given sentinels are all of the voters, or a majority of voters that cannot have lost their state.</summary>
     private bool IsEnough(HashSet<string> sentinels) =>
         sentinels.Count == _voters.Count || sentinels.Count(id => !_newcomers.Contains(id)) >= _voters.Majority;
 
@@ -425,7 +425,7 @@ public sealed class SlotMapConsensus
             _wanted = null;
         }
 
-        // Also for a repeated map: a newcomer that first received it too soon after its start would otherwise stay a newcomer.
+        // Accept a chosen map also when it is repeated: a sentinel that has never accepted a map, and first received this one too soon after its start, would otherwise never count as a full voter.
         if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn
             && _voters.Includes(_myId))
         {

@@ -4,13 +4,13 @@ namespace AkkaKv.Sentinel;
 
 /// <summary>A Paxos ballot: identifies one sentinel's attempt to choose a slot map. The higher ballot wins.</summary>
 /// <param name="Number">Higher than any ballot number that the sentinel has seen.</param>
-/// <param name="Proposer">Its id, so that no two sentinels have the same ballot.</param>
+/// <param name="Proposer">The proposing sentinel's id, so that no two sentinels have the same ballot.</param>
 public readonly record struct Ballot(long Number, string Proposer) : IComparable<Ballot>
 {
     /// <summary>The same proposer's next ballot.</summary>
     public Ballot Following() => this with { Number = Number + 1 };
 
-    /// <summary>Lower than all other ballots.</summary>
+    /// <summary>The ballot that is lower than all real ballots.</summary>
     public static readonly Ballot None = new(0, "");
 
     /// <inheritdoc/>
@@ -24,17 +24,17 @@ public readonly record struct Ballot(long Number, string Proposer) : IComparable
 }
 
 /// <summary>A message between sentinels about the slot map. Delivered at most once and in any order.</summary>
-/// <param name="SenderId">The sender's id.</param>
+/// <param name="SenderId">The id of the sentinel that sends the message.</param>
 public abstract record SlotMessage(string SenderId);
 
 /// <summary>Paxos prepare: asks for a promise to refuse all lower ballots, and for the last accepted map.</summary>
 public sealed record SlotBallotOpened(string SenderId, Ballot Ballot) : SlotMessage(SenderId);
 
 /// <summary>Paxos promise: the answer to <see cref="SlotBallotOpened"/>.</summary>
-/// <param name="SenderId">See <see cref="SlotMessage"/>.</param>
-/// <param name="Ballot">The ballot that it is for.</param>
+/// <param name="SenderId">The id of the sentinel that makes the promise.</param>
+/// <param name="Ballot">The ballot that the promise is for.</param>
 /// <param name="AcceptedIn">The ballot in which the sender has accepted a map last.</param>
-/// <param name="Accepted">That map; null: none yet.</param>
+/// <param name="Accepted">The slot map that the sender last accepted; null if there is none yet.</param>
 public sealed record SlotBallotJoined(string SenderId, Ballot Ballot, Ballot AcceptedIn, SlotMap? Accepted) : SlotMessage(SenderId);
 
 /// <summary>Paxos accept request: asks the voters to accept a map.</summary>
@@ -50,7 +50,7 @@ public sealed record SlotMapAccepted(string SenderId, Ballot Ballot) : SlotMessa
 /// <summary>The sender has already promised a higher ballot.</summary>
 public sealed record SlotBallotRefused(string SenderId, Ballot Ballot, Ballot Promised) : SlotMessage(SenderId);
 
-/// <summary>A majority has accepted this map in that ballot: it is the cluster's.</summary>
+/// <summary>Announces that a majority of the voters has accepted a slot map in a ballot, which makes it the cluster's map.</summary>
 public sealed record SlotMapChosen(string SenderId, Ballot Ballot, SlotMap Map) : SlotMessage(SenderId);
 
 /// <summary>Something the host has to do for a <see cref="SlotMapConsensus"/>, strictly in order.</summary>
@@ -59,9 +59,9 @@ public abstract record SlotEffect;
 /// <summary>Persist this state. No later message may be sent before it is durable.</summary>
 public sealed record PersistSlotState(SlotConsensusState Memory) : SlotEffect;
 
-/// <summary>Send to one sentinel, or to all others.</summary>
-/// <param name="SentinelId">Its id; null: all others.</param>
-/// <param name="Message">The message to send.</param>
+/// <summary>Send a slot map consensus message to one sentinel, or to all others.</summary>
+/// <param name="SentinelId">The id of the receiving sentinel; null for all other sentinels.</param>
+/// <param name="Message">The slot map consensus message to send.</param>
 public sealed record SendSlotMessage(string? SentinelId, SlotMessage Message) : SlotEffect;
 
 /// <summary>A newer slot map has been chosen.</summary>
@@ -69,10 +69,10 @@ public sealed record SlotMapLearned(SlotMap Map) : SlotEffect;
 
 /// <summary>A sentinel's persistent state in the consensus on the slot map.</summary>
 /// <param name="Promised">The highest promised ballot; lower ones are refused.</param>
-/// <param name="AcceptedIn">The ballot in which it has accepted a map last.</param>
-/// <param name="Accepted">That map; null: none yet.</param>
+/// <param name="AcceptedIn">The ballot in which this sentinel last accepted a slot map.</param>
+/// <param name="Accepted">The slot map that this sentinel last accepted; null if there is none yet.</param>
 public sealed record SlotConsensusState(Ballot Promised, Ballot AcceptedIn, SlotMap? Accepted)
 {
-    /// <summary>The state at the very first start.</summary>
+    /// <summary>The consensus state of a sentinel that starts for the first time.</summary>
     public static readonly SlotConsensusState Empty = new(Ballot.None, Ballot.None, null);
 }

@@ -10,11 +10,11 @@ public sealed record ClusterRecord(string ClusterId, SlotMap? Map)
 {
     private const int Format = 1;
 
-    /// <summary>The record of a process without the file: it is new, lost its disk, or ran a version that kept none.</summary>
+    /// <summary>The cluster record of a process that has no record file: the process is new, lost its disk, or ran a version that kept none.</summary>
     public static readonly ClusterRecord Blank = new(ClusterIds.Pending, null);
 
-    /// <summary>Reads what <see cref="Encode"/> wrote.</summary>
-    /// <exception cref="FormatException">The bytes are not a complete record.</exception>
+    /// <summary>Decodes a cluster record that <see cref="Encode"/> wrote.</summary>
+    /// <exception cref="FormatException">The bytes are not a complete cluster record.</exception>
     public static ClusterRecord Decode(ReadOnlyMemory<byte> bytes)
     {
         try
@@ -37,7 +37,7 @@ public sealed record ClusterRecord(string ClusterId, SlotMap? Map)
         }
     }
 
-    /// <summary>The bytes to write: JSON with a format number.</summary>
+    /// <summary>Encodes the cluster record as JSON with a format number.</summary>
     public byte[] Encode()
     {
         using var stream = new MemoryStream();

@@ -10,14 +10,14 @@ public sealed record KnownSentinel(string Id, HostPort Address);
 /// rediscover. Settings are included only if they were changed at run time.
 /// </summary>
 /// <param name="Name">The master's name.</param>
-/// <param name="Address">Where the master is since <paramref name="ConfigEpoch"/>.</param>
-/// <param name="ConfigEpoch">The epoch of that configuration; 0 for the declared one.</param>
-/// <param name="CurrentEpoch">The newest epoch seen.</param>
+/// <param name="Address">The master's address, as decided in <paramref name="ConfigEpoch"/>.</param>
+/// <param name="ConfigEpoch">The epoch in which the master's address was decided; 0 for the configured address.</param>
+/// <param name="CurrentEpoch">The newest election epoch that the sentinel has seen for the master.</param>
 /// <param name="Leader">The candidate that this sentinel voted for; empty for none.</param>
-/// <param name="LeaderEpoch">The epoch of that vote.</param>
+/// <param name="LeaderEpoch">The epoch of this sentinel's last vote.</param>
 /// <param name="Replicas">Known replicas, in order of discovery.</param>
 /// <param name="Sentinels">Known other sentinels, in order of discovery.</param>
-/// <param name="RunTimeSettings">The settings when SENTINEL MONITOR or SENTINEL SET made them; null when they are as declared.</param>
+/// <param name="RunTimeSettings">The master's settings if SENTINEL MONITOR or SENTINEL SET made them; null if the configured settings apply.</param>
 public sealed record MasterState(
     string Name,
     HostPort Address,

@@ -2,7 +2,7 @@ namespace AkkaKv.Sentinel;
 
 /// <summary>Everything a sentinel keeps on disk: its id and one entry per watched master.</summary>
 /// <param name="MyId">The sentinel's id, 40 hexadecimal digits.</param>
-/// <param name="Masters">The masters by name.</param>
+/// <param name="Masters">The persisted state of each watched master.</param>
 /// <param name="Removed">Configured masters that SENTINEL REMOVE has removed. They stay removed after a restart.</param>
 public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Masters, IReadOnlyList<string> Removed)
 {

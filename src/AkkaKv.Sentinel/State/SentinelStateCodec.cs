@@ -12,7 +12,7 @@ public static class SentinelStateCodec
 {
     private const int Format = 1;
 
-    /// <summary>The bytes to write.</summary>
+    /// <summary>Encodes a sentinel's state as the JSON of its state file.</summary>
     public static byte[] Encode(SentinelState state)
     {
         using var stream = new MemoryStream();
@@ -61,8 +61,8 @@ public static class SentinelStateCodec
         return stream.ToArray();
     }
 
-    /// <summary>Reads what <see cref="Encode"/> wrote.</summary>
-    /// <exception cref="FormatException">The bytes are not a complete state; the message says what is wrong.</exception>
+    /// <summary>Decodes a sentinel's state that <see cref="Encode"/> wrote.</summary>
+    /// <exception cref="FormatException">The bytes are not a complete sentinel state; the message says what is wrong.</exception>
     public static SentinelState Decode(ReadOnlyMemory<byte> bytes)
     {
         try
@@ -212,7 +212,7 @@ public static class SentinelStateCodec
         MasterRebootDownAfterMs = settings.GetProperty("master-reboot-down-after-period").GetInt64(),
         TrustHardEvidence = settings.GetProperty("trust-hard-evidence").GetBoolean(),
         CommandNames = ReadCommandNames(settings),
-        // Files from earlier versions lack this limit.
+        // State files from earlier versions lack the stuck-after setting.
         StuckAfterMs = settings.TryGetProperty("stuck-after", out var stuckAfter) ? stuckAfter.GetInt64() : MasterSettings.StuckAfterDefaultMs,
     };
 

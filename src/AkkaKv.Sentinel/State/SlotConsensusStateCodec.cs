@@ -6,7 +6,7 @@ namespace AkkaKv.Sentinel;
 /// <summary>The form of a <see cref="SlotConsensusState"/> in the sentinel's file.</summary>
 internal static class SlotConsensusStateCodec
 {
-    /// <summary>The name of the JSON property.</summary>
+    /// <summary>The name of the JSON property that holds the slot map consensus state.</summary>
     public const string Name = "slots";
 
     public static void Write(Utf8JsonWriter json, SlotConsensusState memory)
@@ -22,7 +22,7 @@ internal static class SlotConsensusStateCodec
         json.WriteEndObject();
     }
 
-    /// <summary>Writes the members of a map into the object that is open.</summary>
+    /// <summary>Writes a slot map's properties into the currently open JSON object.</summary>
     public static void WriteMap(Utf8JsonWriter json, SlotMap map)
     {
         json.WriteNumber("version", map.Version);
