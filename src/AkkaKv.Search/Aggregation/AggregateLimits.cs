@@ -9,13 +9,13 @@ internal static class AggregateLimits
     /// <summary>The maximum size of one row, which is copied in one step.</summary>
     public const int RowBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>The words of all LOAD, APPLY, FILTER, GROUPBY, REDUCE, SORTBY and LIMIT clauses.</summary>
+    /// <summary>The maximum number of arguments in all LOAD, APPLY, FILTER, GROUPBY, REDUCE, SORTBY and LIMIT clauses together.</summary>
     public const int PipelineWordsMax = 8192;
 
-    /// <summary>The bytes of those words. The request is parsed in one step.</summary>
+    /// <summary>The maximum bytes of all pipeline arguments, limited because the request is parsed in one step.</summary>
     public const int PipelineBytesMax = 1024 * 1024;
 
-    /// <summary>The size of a RANDOM_SAMPLE, as in Redis.</summary>
+    /// <summary>The maximum size of a RANDOM_SAMPLE, as in Redis.</summary>
     public const int SampleSizeMax = 1000;
 
     public static void CheckQueryBytes(long bytes, long bytesMax = QueryBytesMax)

@@ -10,7 +10,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Aggregation;
 
-/// <summary>FT.AGGREGATE. A shard runs the pipeline up to its first GROUPBY, SORTBY, LIMIT or KNN, and its part is what that has collected.</summary>
+/// <summary>A parsed FT.AGGREGATE. Each shard runs the pipeline up to the first GROUPBY, SORTBY, LIMIT or KNN, and returns the collected rows as its partial result.</summary>
 public sealed class AggregateRequest : IQueryRequest
 {
     private const int DialectOfAllMatches = 3;
@@ -42,15 +42,15 @@ public sealed class AggregateRequest : IQueryRequest
 
     internal Pipeline Pipeline { get; }
 
-    /// <summary>The memory that a run may hold.</summary>
+    /// <summary>The maximum memory that one run of the aggregation may hold, in bytes.</summary>
     internal long BytesMax { get; set; } = AggregateLimits.QueryBytesMax;
 
     /// <summary>Reads a whole request, from the command's name on. The result keeps nothing of <paramref name="arguments"/>.</summary>
-    /// <param name="arguments">The request.</param>
-    /// <param name="definition">Its index.</param>
+    /// <param name="arguments">The arguments of FT.AGGREGATE.</param>
+    /// <param name="definition">The definition of the queried index.</param>
     /// <param name="defaultDialect">The dialect to use without DIALECT.</param>
-    /// <param name="cursors">Gets the cursor of WITHCURSOR. The slot in its id is one of <see cref="QueryScope.Slots"/>.</param>
-    /// <param name="user">The client's user, who alone can read that cursor.</param>
+    /// <param name="cursors">The table that gets the cursor of WITHCURSOR. The slot in the cursor's id is one of <see cref="QueryScope.Slots"/>.</param>
+    /// <param name="user">The client's user name; only this user can read the query's cursor.</param>
     /// <exception cref="SearchException">The request is wrong, or has an option that is not supported.</exception>
     public static AggregateRequest Parse(in Arguments arguments, IndexDefinition definition, int defaultDialect, CursorTable cursors, string user)
     {

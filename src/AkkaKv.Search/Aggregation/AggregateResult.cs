@@ -9,7 +9,7 @@ namespace AkkaKv.Search.Aggregation;
 
 /// <summary>The finished rows of an aggregation, and how they are written: all at once, or in the batches of a cursor.</summary>
 /// <param name="pipeline">The pipeline that produced the rows.</param>
-/// <param name="rows">The rows.</param>
+/// <param name="rows">The finished rows in reply order.</param>
 /// <param name="total">The number of results before any LIMIT.</param>
 /// <param name="isCounted">
 /// Whether Redis knows the total when it starts its reply. If it streams the rows instead, it reports those it has seen: in RESP2 only the first.
@@ -86,7 +86,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
         }
     }
 
-    /// <summary>For a list, this writes only the header.</summary>
+    /// <summary>Writes a result value to the reply. For a list, writes only the array header.</summary>
     private static void WriteValue(ReplyWriter reply, in Value value, StepMeter meter)
     {
         meter.Add(ValueUnits);

@@ -10,7 +10,7 @@ namespace AkkaKv.Search.Aggregation;
 /// Ids are below 2^31, as those of Redis are, because Redis.OM keeps them in 32 bits. The lowest 14 bits are a slot of this shard, by which the router finds
 /// it. The others count up from a random start, so an id from before a restart or from another node is unlikely to be that of an open cursor.
 /// </remarks>
-/// <param name="randomSeed">Must differ between nodes and between starts.</param>
+/// <param name="randomSeed">The seed for cursor ids, which must differ between nodes and between starts.</param>
 public sealed class CursorTable(ulong randomSeed)
 {
     /// <summary>The maximum number of open cursors on a server.</summary>
@@ -31,10 +31,10 @@ public sealed class CursorTable(ulong randomSeed)
     /// <summary>The number of open cursors.</summary>
     public int Count => _open.Count;
 
-    /// <summary>The memory of their rows.</summary>
+    /// <summary>The bytes held by the rows of all open cursors.</summary>
     public long BytesHeld { get; private set; }
 
-    /// <summary>Lowers <see cref="BytesMax"/>.</summary>
+    /// <summary>The memory limit for all cursors' rows, which may be set below <see cref="BytesMax"/>.</summary>
     public long BytesLimit { get; set; } = BytesMax;
 
     /// <summary>The number of an index's open cursors.</summary>
@@ -44,11 +44,11 @@ public sealed class CursorTable(ulong randomSeed)
     /// FT.CURSOR READ. The steps write the reply. If they are given up after the first, the cursor is closed, so no batch is skipped in
     /// silence.
     /// </summary>
-    /// <param name="arguments">The whole request. The result keeps nothing of it.</param>
+    /// <param name="arguments">The arguments of FT.CURSOR READ. The returned steps keep no reference to them.</param>
     /// <param name="indexName">The name of the request's index, not an alias.</param>
     /// <param name="user">The client's user. Only the one that has opened a cursor finds it.</param>
-    /// <param name="reply">Where the reply goes.</param>
-    /// <exception cref="SearchException">The request is wrong. The steps throw it if there is no such cursor.</exception>
+    /// <param name="reply">The writer that receives the batch of rows.</param>
+    /// <exception cref="SearchException">The request is invalid. If the cursor does not exist, the returned steps throw instead.</exception>
     public IEnumerable<WorkStep> Read(in Arguments arguments, string indexName, string user, ReplyWriter reply)
     {
         long id = ReadId(arguments), count = 0;

@@ -11,10 +11,10 @@ namespace AkkaKv.Search.Documents;
 /// <summary>
 /// Copies values out of keys, as RETURN and LOAD give them. A key stays open only until the database changes, so it must be opened again after a yield.
 /// </summary>
-/// <param name="database">Has the keys.</param>
-/// <param name="definition">The index.</param>
-/// <param name="nowMs">Keys and hash fields that have expired by then are left out.</param>
-/// <param name="meter">Gets the work of each read; null if the caller counts by itself.</param>
+/// <param name="database">The database that holds the indexed keys.</param>
+/// <param name="definition">The definition of the queried index.</param>
+/// <param name="nowMs">The query's time in Unix milliseconds; expired keys and hash fields are left out.</param>
+/// <param name="meter">The meter that is charged for each read; null if the caller counts the work.</param>
 internal sealed class DocumentReader(Database database, IndexDefinition definition, long nowMs, StepMeter? meter = null)
 {
     /// <summary>
@@ -32,7 +32,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
 
     private static readonly byte[] RootName = "$"u8.ToArray();
 
-    // The writer has a pinned buffer, which is too costly to allocate for each query. It holds nothing between two reads.
+    // A per-thread JSON writer, because its pinned buffer is too costly to allocate for each query. It holds no data between reads.
     [ThreadStatic]
     private static JsonWriter? _threadWriter;
 
@@ -54,7 +54,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
             && _entry.Type == (definition.On == DocumentType.Json ? DataType.Json : DataType.Hash);
     }
 
-    /// <summary>One value of the open key.</summary>
+    /// <summary>Reads one field or path from the currently open key.</summary>
     public FieldValue Read(FieldSource source)
     {
         meter?.Add(LookupUnits);
@@ -74,7 +74,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
         return !_hasBegunPaths || _paths!.TrySpend((bytesBefore - _bytesLeft) / PrintedBytesPerPathStep) ? value : throw TooManySteps();
     }
 
-    /// <summary>All of the open key: the fields of a hash as they are stored, or a JSON document under the name <c>$</c>.</summary>
+    /// <summary>Reads the whole open key: a hash's fields as stored, or a JSON document under the name <c>$</c>.</summary>
     public List<(byte[] Name, byte[] Value)> ReadAll()
     {
         if (definition.On == DocumentType.Json)

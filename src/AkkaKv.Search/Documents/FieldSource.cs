@@ -4,13 +4,13 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Documents;
 
-/// <summary>Where the documents of an index have the value that RETURN, LOAD or SORTBY names. It is looked up once for a query.</summary>
+/// <summary>The location in a document of a value that RETURN, LOAD or SORTBY names, resolved once per query.</summary>
 internal sealed class FieldSource
 {
     /// <summary>The name that stands for a document's key.</summary>
     public const string KeyName = "__key";
 
-    /// <param name="definition">The index.</param>
+    /// <param name="definition">The definition of the queried index.</param>
     /// <param name="name">A field of the schema, a field of a hash, a JSON path, or <see cref="KeyName"/>; without <c>@</c>.</param>
     public FieldSource(IndexDefinition definition, string name)
     {
@@ -24,14 +24,14 @@ internal sealed class FieldSource
         }
     }
 
-    /// <summary>The field of the schema that has this name, if there is one.</summary>
+    /// <summary>The schema field with the requested name, if there is one.</summary>
     public FieldDefinition? Field { get; }
 
     public bool IsKey { get; }
 
-    /// <summary>The field of a hash, or the text of the path.</summary>
+    /// <summary>The hash field's name, or the JSON path's text.</summary>
     public byte[] Identifier { get; }
 
-    /// <summary>Null for hashes, and for a name that is no path. As in Redis, no JSON document has a value for such a name.</summary>
+    /// <summary>The compiled JSON path; null for hashes and for a name that is not a path. As in Redis, no JSON document has a value for such a name.</summary>
     public JsonPath? Path { get; }
 }

@@ -5,7 +5,7 @@ namespace AkkaKv.Search.Documents;
 /// <summary>The kind of value in a document's field.</summary>
 internal enum FieldValueKind : byte
 {
-    /// <summary>No such field. Results leave it out.</summary>
+    /// <summary>The document lacks the field, so results leave the field out.</summary>
     Missing,
 
     /// <summary>JSON's null.</summary>
@@ -14,14 +14,14 @@ internal enum FieldValueKind : byte
     /// <summary>A NUMERIC field of a hash, a JSON number, or a JSON boolean as 0 or 1.</summary>
     Number,
 
-    /// <summary>Any other field of a hash, a JSON string, or the text of a JSON array or object.</summary>
+    /// <summary>A non-NUMERIC hash field, a JSON string, or the text of a JSON array or object.</summary>
     Text,
 }
 
 /// <summary>A copy of a field's value. <c>default</c> is a missing one.</summary>
-/// <param name="Kind">Says which of the next two has the value.</param>
-/// <param name="Number">The value of a number.</param>
-/// <param name="Text">The bytes of a text.</param>
+/// <param name="Kind">The value's kind, which selects between the number and the text.</param>
+/// <param name="Number">The field's value, if numeric.</param>
+/// <param name="Text">The field's bytes, if the value is a text.</param>
 /// <param name="Printed">
 /// The text for the reply, if it differs from the value: all matches of a path, or the digits of an integer that a double cannot hold.
 /// </param>

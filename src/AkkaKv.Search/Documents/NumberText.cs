@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Documents;
 /// <summary>Numbers as Redis's search reads them from a hash and prints them in results.</summary>
 internal static class NumberText
 {
-    /// <summary>Bytes that suffice for <see cref="Format"/>.</summary>
+    /// <summary>The buffer size that suffices for any number written by <see cref="Format"/>.</summary>
     public const int LengthMax = 32;
 
     // Redis does not parse longer texts as numbers.

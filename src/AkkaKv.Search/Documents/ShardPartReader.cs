@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Search.Documents;
 
-/// <summary>Reads a shard's part of a result. The bytes come from another server, so each length is checked and nothing is allocated for it.</summary>
+/// <summary>Reads a shard's partial query result. The bytes come from another server, so each length is checked and never used to allocate memory.</summary>
 internal sealed class ShardPartReader(ReadOnlyMemory<byte> part)
 {
     private ReadOnlyMemory<byte> _rest = part;

@@ -3,12 +3,12 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Search.Documents;
 
-/// <summary>Writes what <see cref="ShardPartReader"/> reads.</summary>
+/// <summary>Writes a shard's partial query result, which <see cref="ShardPartReader"/> reads.</summary>
 internal static class ShardPartWriter
 {
     private const int CountBytesMax = 5;
 
-    /// <summary>A number from 0, with seven bits in each byte and the lowest first.</summary>
+    /// <summary>Writes a non-negative number as a varint: seven bits per byte, lowest first.</summary>
     public static void WriteCount(this IBufferWriter<byte> part, int count)
     {
         Span<byte> bytes = part.GetSpan(CountBytesMax);

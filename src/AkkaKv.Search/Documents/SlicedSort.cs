@@ -6,9 +6,9 @@ namespace AkkaKv.Search.Documents;
 internal static class SlicedSort
 {
     /// <summary>Sorts <paramref name="items"/>, which nothing else may use until the last step.</summary>
-    /// <param name="items">The list.</param>
-    /// <param name="compare">The order. If it compares long values, it adds their bytes to <paramref name="meter"/>.</param>
-    /// <param name="meter">Ends the steps; null for a new one.</param>
+    /// <param name="items">The list to sort in place.</param>
+    /// <param name="compare">The comparison. When it compares long values, it adds their bytes to <paramref name="meter"/>.</param>
+    /// <param name="meter">The work meter that ends each step; null to create one.</param>
     public static IEnumerable<WorkStep> Sort<T>(List<T> items, Comparison<T> compare, StepMeter? meter = null)
     {
         meter ??= new StepMeter();

@@ -3,7 +3,7 @@ namespace AkkaKv.Search.Documents;
 /// <summary>Counts work instead of a clock, and says when an iterator has done enough for one step.</summary>
 internal sealed class StepMeter
 {
-    // A unit is about one comparison: some tens of nanoseconds.
+    // The work units in one step. A unit is about one comparison: some tens of nanoseconds.
     private const int UnitsPerStep = 2048;
     private const int BytesPerUnit = 32;
 
@@ -14,7 +14,7 @@ internal sealed class StepMeter
     /// <summary>Counts bytes that were copied or compared.</summary>
     public void AddBytes(long bytes) => _units += bytes / BytesPerUnit;
 
-    /// <summary>Adds <paramref name="units"/>. True if the caller must yield now; the next step then starts from nothing.</summary>
+    /// <summary>Counts <paramref name="units"/> of work. Returns true if the caller must yield now, and then resets the count.</summary>
     public bool EndsStep(long units = 1)
     {
         _units += units;

@@ -7,13 +7,13 @@ namespace AkkaKv.Search.Execution;
 /// <summary>A parsed FT.SEARCH or FT.AGGREGATE. One server answers it alone, or each shard answers a part and one server merges the parts.</summary>
 public interface IQueryRequest
 {
-    /// <summary>What documents must match.</summary>
+    /// <summary>The query that documents must match.</summary>
     Query Query { get; }
 
     /// <summary>Whether the reply depends on scores, so that shards must first exchange their text statistics.</summary>
     bool UsesScores { get; }
 
-    /// <summary>TIMEOUT; null for the server's setting.</summary>
+    /// <summary>The request's TIMEOUT in milliseconds; null to use the server's setting.</summary>
     long? TimeoutMs { get; }
 
     /// <summary>Writes the whole reply to <see cref="QueryScope.Reply"/>.</summary>
@@ -22,6 +22,6 @@ public interface IQueryRequest
     /// <summary>Writes one shard's share of the result, for <see cref="Merge"/>.</summary>
     IEnumerable<WorkStep> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part);
 
-    /// <summary>Writes the whole reply from the parts of all shards.</summary>
+    /// <summary>Writes the whole reply from the partial results of all shards.</summary>
     IEnumerable<WorkStep> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope);
 }

@@ -3,19 +3,19 @@ namespace AkkaKv.Search.Execution;
 /// <summary>The memory that all running queries of a server share for their rows and groups.</summary>
 public sealed class QueryMemory
 {
-    /// <summary>The most that they may hold together.</summary>
+    /// <summary>The most bytes that all running queries may hold together.</summary>
     public long BytesMax { get; set; } = long.MaxValue;
 
-    /// <summary>What they hold now.</summary>
+    /// <summary>The bytes that all running queries hold now.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>One query's part of the memory. Disposing of it gives back all that is left.</summary>
+    /// <summary>One query's share of the query memory. Disposing of the share releases its remaining bytes.</summary>
     internal sealed class Share(QueryMemory all) : IDisposable
     {
         private long _bytes;
 
-        /// <summary>Counts more bytes, or fewer if the number is negative.</summary>
-        /// <exception cref="SearchException">They do not fit.</exception>
+        /// <summary>Charges bytes to the query, or releases bytes if the number is negative.</summary>
+        /// <exception cref="SearchException">The added bytes would exceed the memory limit for all queries.</exception>
         public void Add(long bytes)
         {
             if (bytes > 0 && bytes > all.BytesMax - all.Bytes)

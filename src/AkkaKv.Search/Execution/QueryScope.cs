@@ -5,7 +5,7 @@ namespace AkkaKv.Search.Execution;
 /// <summary>Decides which indexed keys a query may see. Keys of slots that the shard does not own are indexed, but hidden.</summary>
 public delegate bool SlotFilter(int slot);
 
-/// <summary>What a query needs to know of the server that runs it.</summary>
+/// <summary>The server-side context of one query: time, visible slots, statistics, memory and reply buffer.</summary>
 public sealed record QueryScope
 {
     /// <summary>Unix milliseconds at the start of the query. Keys that have expired by then are left out.</summary>
@@ -14,12 +14,12 @@ public sealed record QueryScope
     /// <summary>The slots to search; null for all.</summary>
     public SlotFilter? Slots { get; init; }
 
-    /// <summary>The text statistics of each shard, so that all shards score alike; empty: those of this index.</summary>
+    /// <summary>The text statistics of each shard, so that all shards score alike. If empty, the local index's statistics are used.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Statistics { get; init; } = [];
 
-    /// <summary>Limits the rows and groups of this query and the others together.</summary>
+    /// <summary>The memory budget that all running queries share for their rows and groups.</summary>
     public QueryMemory Memory { get; init; } = new();
 
-    /// <summary>Where the reply goes. It belongs to this query alone, and is thrown away if the query fails.</summary>
+    /// <summary>The query's private reply buffer, which is discarded if the query fails.</summary>
     public required ReplyWriter Reply { get; init; }
 }

@@ -43,13 +43,10 @@ internal sealed class DocumentFilter
     }
 
     /// <summary>The filter of an index; null if it has none.</summary>
-    /// <exception cref="SearchException">The expression is wrong.</exception>
+    /// <exception cref="SearchException">The FILTER expression is invalid.</exception>
     public static DocumentFilter? Of(IndexDefinition definition) => definition.Filter is { } text ? new DocumentFilter(definition, text) : null;
 
-    /// <summary>
-    /// Whether a key of the index's type is indexed. It is not if the expression fails, as it does for a missing field outside of
-    /// <c>exists</c>.
-    /// </summary>
+    /// <summary>Whether a key passes the index's FILTER. A key fails if evaluation fails, as it does for a missing field outside of <c>exists</c>.</summary>
     public bool Accepts(Database database, Entry entry, long nowMs)
     {
         _evaluation.Begin(_row);

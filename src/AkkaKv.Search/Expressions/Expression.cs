@@ -5,17 +5,17 @@ namespace AkkaKv.Search.Expressions;
 /// <summary>A parsed expression of APPLY or FILTER. It keeps no state between rows.</summary>
 internal abstract class Expression
 {
-    /// <summary>The value for the current row; never a missing one.</summary>
+    /// <summary>Evaluates the expression for the current row. Never returns a missing value.</summary>
     public abstract Value Evaluate(RowEvaluation evaluation);
 }
 
-/// <summary>A number, a string, NULL or a parameter.</summary>
+/// <summary>A constant in an expression: a number, a string, NULL or a parameter.</summary>
 internal sealed class Literal(Value value) : Expression
 {
     public override Value Evaluate(RowEvaluation evaluation) => value;
 }
 
-/// <summary><c>@name</c>.</summary>
+/// <summary>A reference to a row's property, written <c>@name</c>.</summary>
 internal sealed class PropertyExpression(string name, int column) : Expression
 {
     private string? _missing;
@@ -34,7 +34,7 @@ internal sealed class ExistsExpression(Expression operand) : Expression
         Value.Of(!(operand is PropertyExpression property ? evaluation.Row[property.Column] : operand.Evaluate(evaluation)).IsNullOrMissing);
 }
 
-/// <summary><c>!operand</c>.</summary>
+/// <summary>A logical negation, written <c>!operand</c>.</summary>
 internal sealed class Negation(Expression operand) : Expression
 {
     public override Value Evaluate(RowEvaluation evaluation) => Value.Of(!operand.Evaluate(evaluation).IsTrue);

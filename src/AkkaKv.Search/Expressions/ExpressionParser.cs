@@ -9,7 +9,7 @@ namespace AkkaKv.Search.Expressions;
 /// </summary>
 internal sealed class ExpressionParser
 {
-    /// <summary>The length of an expression, and of all expressions of one request together. They are parsed in one step.</summary>
+    /// <summary>The maximum length of one expression, and of all expressions of a request together, because they are parsed in one step.</summary>
     public const int LengthMax = 64 * 1024;
 
     /// <summary>How deeply parentheses, calls, <c>!</c> and <c>^</c> may nest.</summary>
@@ -51,9 +51,9 @@ internal sealed class ExpressionParser
         Operand,
     }
 
-    /// <param name="text">One character for each byte.</param>
+    /// <param name="text">The expression's text, with one character for each byte.</param>
     /// <param name="columnOf">Returns the column of a property in the row, or throws.</param>
-    /// <param name="parameters">The values of <c>$name</c>.</param>
+    /// <param name="parameters">The query parameters that <c>$name</c> refers to.</param>
     public static Expression Parse(string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters = null)
     {
         CheckLength(text.Length);

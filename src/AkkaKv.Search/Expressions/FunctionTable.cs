@@ -2,10 +2,10 @@ using AkkaKv.Keyspace.Geo;
 
 namespace AkkaKv.Search.Expressions;
 
-/// <summary>A function of expressions. The bytes of its arguments have been counted as work; it counts any more by itself.</summary>
+/// <summary>A function that expressions can call. The arguments' bytes are already charged as work; the function must charge any further work.</summary>
 internal delegate Value Function(ReadOnlySpan<Value> arguments, RowEvaluation evaluation);
 
-/// <summary>The functions by their names, in any case.</summary>
+/// <summary>The functions of APPLY and FILTER expressions, by case-insensitive name.</summary>
 internal static class FunctionTable
 {
     private const int FormatArgumentsMax = 255;
@@ -45,7 +45,7 @@ internal static class FunctionTable
         ["year"] = OfTime(time => time.Year),
     };
 
-    /// <summary>The call of a function; null with a <paramref name="problem"/> if there can be none.</summary>
+    /// <summary>Builds a function call expression. Returns null and a <paramref name="problem"/> if the call is invalid.</summary>
     public static Expression? TryCall(string name, Expression[] arguments, out string problem)
     {
         if (!Rows.TryGetValue(name, out Row? row))
@@ -76,7 +76,7 @@ internal static class FunctionTable
     private static Row OfTime(Func<DateTime, long> compute) => Of(1, 1, (arguments, _) =>
         UnixTime.TryRead(arguments[0], out DateTime time) && time >= DateTime.UnixEpoch ? Value.Of(compute(time)) : Value.Null);
 
-    /// <summary>Meters, rounded to centimeters. Each point is one text "longitude,latitude" or two numbers.</summary>
+    /// <summary>The distance between two points in meters, rounded to centimeters. Each point is one text "longitude,latitude" or two numbers.</summary>
     private static Value GeoDistance(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
     {
         int split = arguments.Length == 4 || (arguments.Length == 3 && arguments[0].TryGetNumber(out _)) ? 2 : 1;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Expressions;
 
-/// <summary>The binary operators.</summary>
+/// <summary>The binary operators of APPLY and FILTER expressions.</summary>
 internal enum Operator
 {
     Or,
@@ -31,7 +31,7 @@ internal static class Operators
 
         return sign switch
         {
-            // The left side has not decided, or the chain would have stopped.
+            // The right operand decides, because the chain would have short-circuited if the left one did.
             Operator.Or or Operator.And => Value.Of(right.IsTrue),
             Operator.Equal => Value.Of(Compare(left, right) == 0),
             Operator.NotEqual => Value.Of(Compare(left, right) != 0),
@@ -58,13 +58,13 @@ internal static class Operators
         Operator.Subtract => a - b,
         Operator.Multiply => a * b,
 
-        // Redis Stack answers nan, and not an infinity.
+        // For a division by zero Redis Stack returns nan, not an infinity.
         Operator.Divide => b == 0 ? double.NaN : a / b,
         Operator.Remainder => a % b,
         _ => Math.Pow(a, b),
     };
 
-    /// <summary>A text beside a number is read as a number; null if it is none. As in Redis, NaN equals every number.</summary>
+    /// <summary>Compares two values. A text compared with a number is parsed as a number; returns null if that fails. As in Redis, NaN equals every number.</summary>
     private static int? Compare(Value left, Value right)
     {
         (left, right) = (left.FirstOrSelf(), right.FirstOrSelf());

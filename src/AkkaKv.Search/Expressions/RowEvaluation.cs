@@ -14,7 +14,7 @@ internal sealed class RowEvaluation
 
     private static readonly string TooMuchWork = $"The expressions read or build more than {RowWorkMaxBytes} bytes for one row";
 
-    /// <summary>The properties, by their columns.</summary>
+    /// <summary>The current row's property values, by column.</summary>
     public Value[] Row { get; private set; } = [];
 
     /// <summary>Holds the texts that are built for the row.</summary>

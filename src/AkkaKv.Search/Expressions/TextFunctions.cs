@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Expressions;
 /// <summary>The functions on strings. As in Redis, they count bytes, and only ASCII letters have a case.</summary>
 internal static class TextFunctions
 {
-    /// <summary>As in Redis, <c>split</c> drops the items beyond these.</summary>
+    /// <summary>The most items that <c>split</c> returns; as in Redis, further items are dropped.</summary>
     public const int SplitItemsMax = 1024;
 
     private const int QuotedLengthMax = 64;
@@ -21,7 +21,7 @@ internal static class TextFunctions
     public static Value StartsWith(ReadOnlySpan<Value> arguments, RowEvaluation evaluation) =>
         Value.Of(AreTexts("startswith", arguments, evaluation) && arguments[0].Bytes.StartsWith(arguments[1].Bytes));
 
-    /// <summary>The number of occurrences, which may overlap.</summary>
+    /// <summary><c>contains</c>: counts the occurrences of a substring, including overlapping ones.</summary>
     public static Value Contains(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
     {
         ReadOnlySpan<byte> text = arguments[0].Bytes, sought = arguments[1].Bytes;
@@ -45,7 +45,7 @@ internal static class TextFunctions
         return Value.Of(count);
     }
 
-    /// <summary>A negative offset counts from the end, and a negative length leaves that many bytes off.</summary>
+    /// <summary>Extracts a substring. A negative offset counts from the end, and a negative length omits that many bytes at the end.</summary>
     public static Value Substring(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
     {
         if (arguments[0].Kind != ValueKind.Text)
@@ -80,7 +80,7 @@ internal static class TextFunctions
         return evaluation.Texts.Finish();
     }
 
-    /// <summary>Supports <c>%s</c> and <c>%%</c>.</summary>
+    /// <summary>The expression function <c>format</c>, which supports <c>%s</c> and <c>%%</c>.</summary>
     public static Value Format(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
     {
         if (!AreTexts("format", arguments[..1], evaluation))
@@ -118,7 +118,7 @@ internal static class TextFunctions
         return texts.Finish();
     }
 
-    /// <summary>Splits at any byte of the second argument, trims those of the third, and drops empty items.</summary>
+    /// <summary><c>split</c>: splits a text at any byte of the second argument, trims the bytes of the third from each item, and drops empty items.</summary>
     public static Value Split(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
     {
         ReadOnlySpan<byte> separators = arguments.Length > 1 ? arguments[1].Bytes : ","u8;

@@ -11,7 +11,7 @@ internal enum ValueKind : byte
     Number,
     Text,
 
-    /// <summary>Values that are not lists themselves.</summary>
+    /// <summary>A list of values, which cannot be lists themselves.</summary>
     List,
 }
 
@@ -31,7 +31,7 @@ internal readonly struct Value
     /// <summary>The value of a number, or the number of items in a list.</summary>
     public double Number { get; }
 
-    /// <summary>The length of <see cref="Bytes"/>.</summary>
+    /// <summary>The byte length of a text or of an encoded list.</summary>
     public int Length { get; }
 
     /// <summary>A text, or the encoded items of a list. Empty for other kinds.</summary>
@@ -72,16 +72,16 @@ internal readonly struct Value
     /// <summary>The list of the <paramref name="count"/> values that are encoded in this text.</summary>
     public Value AsList(int count) => new(ValueKind.List, count, _array, _start, Length);
 
-    /// <summary>A part of a text.</summary>
+    /// <summary>Returns a substring of a text value without copying.</summary>
     public Value Slice(int start, int length) => new(ValueKind.Text, 0, _array, _start + start, length);
 
-    /// <summary>The same value in an array of its own, so that it outlives its row.</summary>
+    /// <summary>Copies the value into its own array, so that it outlives its row.</summary>
     public Value Copy() => _array is null ? this : new Value(Kind, Number, Bytes.ToArray(), 0, Length);
 
-    /// <summary>A list is compared as its first item.</summary>
+    /// <summary>The value used in comparisons: a list's first item, or else the value itself.</summary>
     public Value FirstOrSelf() => Kind != ValueKind.List ? this : Length == 0 ? Null : Items.ReadItem();
 
-    /// <summary>A number, or a text that is one.</summary>
+    /// <summary>Gets the value as a number, parsing it if it is a text. Returns false if it is not numeric.</summary>
     public bool TryGetNumber(out double number)
     {
         number = Number;

@@ -10,7 +10,7 @@ internal enum FieldPart
     /// <summary>When the hash field expires.</summary>
     Expiry,
 
-    /// <summary>Doubles, in the document's order.</summary>
+    /// <summary>The field's numeric values as doubles, in document order.</summary>
     Numbers,
 
     /// <summary>The sort text of a SORTABLE field.</summary>
@@ -25,8 +25,8 @@ internal readonly record struct PartBoundary(int Key, int End)
 
 /// <summary>Summary figures of all terms in a record.</summary>
 /// <param name="Hash">A keyed hash of the texts and tags, which tells whether they have changed.</param>
-/// <param name="Length">The number of words, each counted with its field's weight.</param>
-/// <param name="FrequencyMax">The same for the most frequent word or stem.</param>
+/// <param name="Length">The document's word count, each word counted with its field's weight.</param>
+/// <param name="FrequencyMax">The weighted count of the document's most frequent word or stem.</param>
 internal readonly record struct TermSummary(ulong Hash, int Length, int FrequencyMax);
 
 /// <summary>
@@ -62,7 +62,7 @@ internal readonly unsafe struct DocumentRecord
     {
         long size = sizeof(Head) + (((long)occurrences.Length + values.Parts.Length) * sizeof(ulong)) + values.Data.Length;
 
-        // Only sizes that are multiples of 8 are aligned.
+        // The heap aligns only blocks whose size is a multiple of 8.
         var head = (Head*)heap.Allocate((size + 7) & ~7, out byte sizeClass);
         *head = new Head(summary, values.Score, occurrences.Length, (ushort)values.Parts.Length, sizeClass, values.HasExpiringFields);
         var next = (ulong*)(head + 1);
@@ -81,7 +81,7 @@ internal readonly unsafe struct DocumentRecord
         }
     }
 
-    /// <summary>Whether score and parts are those of <paramref name="values"/>.</summary>
+    /// <summary>Whether the record's score and per-field data equal those in <paramref name="values"/>.</summary>
     public bool HasPartsOf(DocumentValues values) => Score == values.Score && Parts.SequenceEqual(values.Parts) && Data.SequenceEqual(values.Data);
 
     public bool TryGet(int field, FieldPart part, out ReadOnlySpan<byte> data)
@@ -104,7 +104,7 @@ internal readonly unsafe struct DocumentRecord
         return false;
     }
 
-    /// <summary>The data of a part; empty if there is none.</summary>
+    /// <summary>One kind of stored data for a field; empty if the record has none.</summary>
     public ReadOnlySpan<byte> Get(int field, FieldPart part) => TryGet(field, part, out ReadOnlySpan<byte> data) ? data : default;
 
     public ReadOnlySpan<double> NumbersOf(int field) => MemoryMarshal.Cast<byte, double>(Get(field, FieldPart.Numbers));

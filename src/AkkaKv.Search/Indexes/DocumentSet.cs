@@ -2,20 +2,20 @@ using System.Numerics;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>A set of document ids. A small one costs nothing for the size of the index, and a large one grows without copying its members.</summary>
+/// <summary>A set of document ids. A small set's memory does not depend on the index size, and a large set grows without copying its members.</summary>
 internal sealed class DocumentSet
 {
     private const int FewMax = 1024;
     private const int PageShift = 12;
 
-    // Null once the members have moved into the pages.
+    // The ids while the set is small; null once they have moved into pages.
     private HashSet<int>? _few = [];
     private ulong[]?[] _pages = [];
 
     public bool Contains(int document) =>
         _few?.Contains(document) ?? (document >> PageShift < _pages.Length && (_pages[document >> PageShift]?[WordOf(document)] & (1UL << document)) > 0);
 
-    /// <summary>False if it was there already.</summary>
+    /// <summary>Adds a document id. Returns false if the id was already in the set.</summary>
     public bool Add(int document)
     {
         if (_few is { Count: < FewMax })
@@ -36,7 +36,7 @@ internal sealed class DocumentSet
         return AddToPages(document);
     }
 
-    /// <summary>All that are members when the enumeration begins, and perhaps some later ones. It ends however many are added meanwhile.</summary>
+    /// <summary>Enumerates all ids present at the start, and possibly some added later. The enumeration ends however many ids are added meanwhile.</summary>
     public IEnumerable<int> Members()
     {
         foreach (int member in _few?.ToArray() ?? InPages(_pages))

@@ -31,7 +31,7 @@ public sealed unsafe class DocumentTable
 
     internal DocumentTable(NativeHeap heap, KeyHasher hasher) => _rows = new NameTable<Row>(heap, hasher);
 
-    /// <summary>Number of documents.</summary>
+    /// <summary>The number of indexed documents.</summary>
     public int Count { get; private set; }
 
     /// <summary>Whether removed documents wait to be freed by <see cref="SearchIndex.MaintainSome"/>.</summary>
@@ -40,13 +40,13 @@ public sealed unsafe class DocumentTable
     /// <summary>The sum of the documents' <see cref="TermSummary.Length"/>.</summary>
     internal long TotalLength { get; private set; }
 
-    /// <summary>One more than the highest id in use.</summary>
+    /// <summary>One more than the highest document id in use.</summary>
     internal int IdEnd => _rows.Ids.End;
 
-    /// <summary>The key. That of a removed document stays until the matchers from before the removal are disposed of.</summary>
+    /// <summary>A document's key. A removed document keeps its key until all matchers created before the removal are disposed of.</summary>
     public ReadOnlySpan<byte> KeyOf(int document) => _rows.Ids[document] == null ? default : _rows.NameOf(document);
 
-    /// <summary>Changes whenever the key is refreshed or removed, also if no indexed value has changed.</summary>
+    /// <summary>A document's version, which changes whenever its key is refreshed or removed, even if no indexed value changed.</summary>
     public uint VersionOf(int document) => _rows.Ids[document] == null ? 0 : _rows[document].Version;
 
     /// <summary>Whether the document is there, has not expired, and is in a slot of the query.</summary>
@@ -70,7 +70,7 @@ public sealed unsafe class DocumentTable
         return record.TryGet(field.Number, FieldPart.SortText, out text) && !record.HasExpired(field.Number, nowMs);
     }
 
-    /// <summary>The id of a key, which may be retired, or -1.</summary>
+    /// <summary>The document id of a key, even if the document is retired; -1 if there is none.</summary>
     internal int Find(ReadOnlySpan<byte> key) => _rows.Find(key);
 
     /// <summary>The first id in use from <paramref name="document"/> on, or -1.</summary>
@@ -96,7 +96,7 @@ public sealed unsafe class DocumentTable
     /// <summary>Gives an id to a key that has none. <see cref="Set"/> or <see cref="Remove"/> must follow.</summary>
     internal int Add(ReadOnlySpan<byte> key) => _rows.Add(key);
 
-    /// <summary>The caller frees the former record.</summary>
+    /// <summary>Stores a document's new record. The caller frees the former record.</summary>
     internal void Set(int document, DocumentRecord record, long expireAtMs, bool hasExpiringFields)
     {
         ref Row row = ref _rows[document];
@@ -105,7 +105,7 @@ public sealed unsafe class DocumentTable
         (row.Record, row.ExpireAtMs, row.HasExpiringFields, row.Version) = (record, expireAtMs, hasExpiringFields, ++_lastVersion);
     }
 
-    /// <summary>The caller frees the record.</summary>
+    /// <summary>Removes a document from the table. The caller frees its record.</summary>
     internal void Remove(int document)
     {
         Set(document, default, Database.NoExpiry, hasExpiringFields: false);
@@ -124,9 +124,7 @@ public sealed unsafe class DocumentTable
         }
     }
 
-    /// <summary>
-    /// Keeps all ids and keys until <see cref="EndReading"/>, and adds the documents that are written until then to <paramref name="written"/>.
-    /// </summary>
+    /// <summary>Registers a running query. Until <see cref="EndReading"/>, all document ids and keys are retained, and written documents are added to <paramref name="written"/>.</summary>
     internal LinkedListNode<Reader> BeginReading(DocumentSet written) => _readers.AddLast(new Reader(++_lastReader, written));
 
     /// <summary>Tells the running queries that a document is about to be written.</summary>
@@ -138,7 +136,7 @@ public sealed unsafe class DocumentTable
         }
     }
 
-    /// <summary>May be called twice, and after the index is freed.</summary>
+    /// <summary>Unregisters a running query. May be called twice, and after the index is freed.</summary>
     internal void EndReading(LinkedListNode<Reader> reader)
     {
         if (reader.List != null)
@@ -206,10 +204,10 @@ public sealed unsafe class DocumentTable
     {
         None,
 
-        /// <summary>In a batch. The key may have come back since.</summary>
+        /// <summary>The document id is in a batch that waits to be freed. Its key may have been indexed again since.</summary>
         Waiting,
 
-        /// <summary>In a batch, but removed once more, so later queries may know the id too.</summary>
+        /// <summary>The document id is in a batch that waits to be freed, but was removed again, so later queries may also know the id.</summary>
         Repeated,
     }
 

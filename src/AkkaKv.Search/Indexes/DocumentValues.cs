@@ -29,7 +29,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
     /// <summary>The texts from which terms are made; <see cref="TakeText"/> reads them.</summary>
     public ReadOnlySpan<byte> Texts => new(_texts.Start, _texts.Length);
 
-    /// <summary>Takes the first value from <paramref name="texts"/>. False if it only says that the field may be missing.</summary>
+    /// <summary>Reads and consumes the first entry of <paramref name="texts"/>. Returns false if the entry only marks its field as possibly missing.</summary>
     public static bool TakeText(scoped ref ReadOnlySpan<byte> texts, out int field, out ReadOnlySpan<byte> text)
     {
         TextHead head = MemoryMarshal.Read<TextHead>(texts);
@@ -61,7 +61,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
         EndPart(field, FieldPart.Numbers);
     }
 
-    /// <summary>Call after adding the field's other values.</summary>
+    /// <summary>Adds a field's sort text. Call it after adding the field's other values.</summary>
     public void AddSortText(FieldDefinition field, ReadOnlySpan<byte> text)
     {
         if (field.IsUnnormalized || field is TagField { IsCaseSensitive: true })
@@ -85,15 +85,15 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
 
     public void AddMissing(FieldDefinition field) => _texts.Append(MemoryMarshal.AsBytes([new TextHead(field.Number, MissingLength)]));
 
-    /// <summary>Returns the room for the field's vector.</summary>
+    /// <summary>Reserves the buffer that receives a field's vector.</summary>
     public Span<byte> AddVector(VectorField field)
     {
-        // Counted from 1, so that 0 stands for none.
+        // Vector offsets are stored plus 1, so that 0 means no vector.
         _vectorStarts[field.Number] = _vectors.Length + 1;
         return new Span<byte>(_vectors.Take(field.VectorBytes), field.VectorBytes);
     }
 
-    /// <summary>Empty if the document has none.</summary>
+    /// <summary>The document's vector for a field; empty if it has none.</summary>
     public ReadOnlySpan<byte> VectorOf(VectorField field) =>
         _vectorStarts[field.Number] is > 0 and int start ? new(_vectors.Start + start - 1, field.VectorBytes) : default;
 

@@ -2,13 +2,13 @@ using AkkaKv.Keyspace.Geo;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Finds the cells that points are indexed by.</summary>
+/// <summary>Finds the geohash cells under which points are indexed.</summary>
 internal static class GeoCover
 {
-    // Degrees: far below the size of the smallest cell, and far above rounding errors.
+    // A safety margin in degrees, far below the smallest cell's size and far above rounding errors.
     private const double Margin = 1e-9;
 
-    // A box is covered by at most two more cells than this in each direction.
+    // The target number of cells across a bounding box. Covering the box takes at most two more in each direction.
     private const int CellsAcross = 4;
 
     /// <summary>A point on the northern or eastern border of the map lies in the last cell.</summary>
@@ -18,7 +18,7 @@ internal static class GeoCover
             Math.Clamp(point.Latitude, -GeoCell.LatitudeMax, GeoCell.LatitudeMax - Margin)),
         step);
 
-    /// <summary>Some dozens of cells at most, which together contain a circle.</summary>
+    /// <summary>Returns geohash cells, a few dozen at most, that together cover a circle.</summary>
     public static List<GeoCell> Around(GeoPoint center, double radiusMeters)
     {
         double angle = Math.Min(radiusMeters / GeoMath.EarthRadius, Math.PI);

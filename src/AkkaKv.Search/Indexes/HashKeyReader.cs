@@ -7,7 +7,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>A field that has expired is missing. One that will expire is indexed with its time, which queries compare with theirs.</summary>
+/// <summary>Reads the indexed fields of a hash. An expired field counts as missing. A field that will expire is indexed with its expiry time, which queries check.</summary>
 internal sealed class HashKeyReader(IndexDefinition definition) : KeyReader(definition)
 {
     private readonly byte[][] _names = [.. definition.Fields.Select(field => Encoding.Latin1.GetBytes(field.Identifier))];

@@ -6,10 +6,10 @@ public sealed record IndexStatistics
     /// <summary>Indexed keys, including those that have expired and are not removed yet.</summary>
     public long Documents { get; init; }
 
-    /// <summary>The highest id in use, counted from 1.</summary>
+    /// <summary>The highest document id in use, counted from 1.</summary>
     public long DocumentIdMax { get; init; }
 
-    /// <summary>Distinct words and stems.</summary>
+    /// <summary>The number of distinct words and stems in the index.</summary>
     public long Terms { get; init; }
 
     /// <summary>Pairs of a document and one of its words, stems, tags, numbers or points.</summary>
@@ -30,10 +30,10 @@ public sealed record IndexStatistics
     /// <summary>How often a key could not be indexed.</summary>
     public long Failures { get; init; }
 
-    /// <summary>The reason of the last failure, or null.</summary>
+    /// <summary>The reason for the last indexing failure, or null.</summary>
     public string? LastError { get; init; }
 
-    /// <summary>The key of the last failure, or null.</summary>
+    /// <summary>The key that last failed to be indexed, or null.</summary>
     public string? LastErrorKey { get; init; }
 
     /// <summary>The failures of each field, by <see cref="Schema.FieldDefinition.Number"/>.</summary>

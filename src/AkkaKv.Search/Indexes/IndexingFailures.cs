@@ -7,7 +7,7 @@ namespace AkkaKv.Search.Indexes;
 /// </summary>
 internal sealed class IndexingFailures
 {
-    /// <summary>A longer reason or key is cut.</summary>
+    /// <summary>The maximum stored length of a failure's reason or key; longer texts are truncated.</summary>
     public const int TextLengthMax = 512;
 
     private readonly byte[] _reason = new byte[TextLengthMax];

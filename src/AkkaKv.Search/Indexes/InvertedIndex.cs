@@ -15,7 +15,7 @@ internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap,
 
     public long EntryCount => Terms.Postings.Count + _numbers.Sum(tree => tree?.Count ?? 0);
 
-    /// <summary>Null for a field with NOINDEX.</summary>
+    /// <summary>The sorted tree of a field's numeric values; null for a field with NOINDEX.</summary>
     public OrderedTree<NumberEntry>? NumbersOf(FieldDefinition field) => _numbers[field.Number];
 
     /// <summary>

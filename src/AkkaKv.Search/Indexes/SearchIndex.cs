@@ -29,8 +29,8 @@ public sealed class SearchIndex : IDisposable
     private long _vectorBytes;
     private int _nextGraph;
 
-    /// <summary>An empty index.</summary>
-    /// <exception cref="SearchException">The FILTER is wrong.</exception>
+    /// <summary>Creates an empty search index.</summary>
+    /// <exception cref="SearchException">The index's FILTER expression is invalid.</exception>
     public SearchIndex(IndexDefinition definition, Store store)
     {
         Definition = definition;
@@ -66,7 +66,7 @@ public sealed class SearchIndex : IDisposable
     /// <summary>The indexed keys.</summary>
     public DocumentTable Documents { get; }
 
-    /// <summary>Counts and sizes, as they are now.</summary>
+    /// <summary>The index's current counts and sizes.</summary>
     public IndexStatistics Figures
     {
         get
@@ -96,7 +96,7 @@ public sealed class SearchIndex : IDisposable
 
     internal TextFields TextFields { get; }
 
-    /// <summary>Whether a key has one of the prefixes.</summary>
+    /// <summary>Whether a key starts with one of the index's prefixes.</summary>
     public bool Covers(ReadOnlySpan<byte> key)
     {
         foreach (byte[] prefix in _prefixes)
@@ -111,7 +111,7 @@ public sealed class SearchIndex : IDisposable
     }
 
     /// <summary>Reads a key as it is now, and adds, updates or removes its document. The key is not changed, nor is its access clock.</summary>
-    /// <exception cref="OutOfMemoryException">The key is then not in the index, which is otherwise intact. It can be refreshed again.</exception>
+    /// <exception cref="OutOfMemoryException">Memory ran out. The key is then not indexed and can be refreshed again; the rest of the index is intact.</exception>
     public void Refresh(ReadOnlySpan<byte> key, long nowMs)
     {
         Documents.FreeRetired(RetiredFreedPerWrite);
@@ -142,7 +142,7 @@ public sealed class SearchIndex : IDisposable
         }
     }
 
-    /// <summary>Does about 100 microseconds of background work. False if there is none.</summary>
+    /// <summary>Does about 100 microseconds of index maintenance. Returns false if there was nothing to do.</summary>
     public bool MaintainSome()
     {
         if (Documents.FreeRetired(RetiredFreedPerStep))

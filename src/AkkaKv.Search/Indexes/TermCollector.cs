@@ -11,7 +11,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
     /// <summary>The distance of two values of one text field, so that no phrase spans them. Redis calls it MULTI_TEXT_SLOP.</summary>
     public const int ValueGap = 100;
 
-    // Redis's MINSTEMLEN.
+    // The minimum length of a word that is stemmed (Redis's MINSTEMLEN).
     private const int StemmedLengthMin = 4;
 
     private readonly StopWords _stopWords = StopWords.Of(definition);
@@ -21,13 +21,13 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
     private readonly byte[] _stem = new byte[Tokenizer.WordLengthMax];
     private int _position;
 
-    /// <summary>Has every term that was added to the index, also if memory has run out.</summary>
+    /// <summary>The document's term occurrences. They include every term added to the index, even if memory ran out.</summary>
     public Span<ulong> Occurrences => new(_occurrences.Start, _occurrences.Length / sizeof(ulong));
 
     public void Reset() => _occurrences.Reset();
 
-    /// <param name="texts">See <see cref="DocumentValues.Texts"/>.</param>
-    /// <param name="hash">Their hash.</param>
+    /// <param name="texts">The document's texts and tags; see <see cref="DocumentValues.Texts"/>.</param>
+    /// <param name="hash">The hash of the document's texts and tags.</param>
     public TermSummary Collect(ReadOnlySpan<byte> texts, ulong hash)
     {
         _position = 0;
@@ -58,7 +58,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
         return new TermSummary(hash, int.CreateSaturating(length), FrequencyMax());
     }
 
-    /// <summary>Returns what the text adds to the document's length.</summary>
+    /// <summary>Collects the words of a text, and returns their contribution to the document's length.</summary>
     private long AddWords(TextField field, ReadOnlySpan<byte> text)
     {
         int bit = textFields.BitOf[field.Number];

@@ -11,7 +11,7 @@ namespace AkkaKv.Search.Indexes;
 /// </summary>
 internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
 {
-    // The value is the term's number of documents.
+    // The terms by name and id, each with the number of documents that contain it.
     private readonly NameTable<int> _names = new(heap, hasher);
 
     // The blocks of words and tags in the order of their names, for patterns.
@@ -19,7 +19,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
 
     public OrderedTree<ulong> Postings { get; } = new(heap);
 
-    /// <summary>Changes whenever a term is added or removed. Results of <see cref="Find"/> are valid until then.</summary>
+    /// <summary>A counter that changes whenever a term is added or removed, which invalidates the results of <see cref="Find"/>.</summary>
     public long Version { get; private set; }
 
     /// <summary>Number of words and stems.</summary>

@@ -12,10 +12,10 @@ internal enum TermKind : byte
     /// <summary>A tag of one field.</summary>
     Tag,
 
-    /// <summary>The stem of a word that differs from it.</summary>
+    /// <summary>A word's stem, if the stem differs from the word.</summary>
     Stem,
 
-    /// <summary>A field with INDEXMISSING is absent, or will be when it expires.</summary>
+    /// <summary>A marker term: a field with INDEXMISSING is absent from the document, or will be once the field expires.</summary>
     Missing,
 }
 

@@ -1,8 +1,6 @@
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>
-/// A term in a document. Those of a word also have the bit number of their text field and their position. They sort by term, then by position.
-/// </summary>
+/// <summary>Encodes an occurrence of a term in a document. A word's occurrence also has its text field's bit number and its position. Occurrences sort by term, then by position.</summary>
 internal static class TermOccurrence
 {
     public const int PositionMax = (1 << (32 - FieldBits)) - 1;
@@ -15,19 +13,19 @@ internal static class TermOccurrence
 
     public static int PositionOf(ulong occurrence) => (int)((uint)occurrence >> FieldBits);
 
-    /// <summary>The positions of words start at 1.</summary>
+    /// <summary>Whether an occurrence has a position in a text field. Word positions start at 1.</summary>
     public static bool IsInText(ulong occurrence) => (uint)occurrence != 0;
 
     public static int TextFieldOf(ulong occurrence) => (int)occurrence & ((1 << FieldBits) - 1);
 
-    /// <summary>The occurrences of one term among sorted ones.</summary>
+    /// <summary>Finds one term's occurrences in a sorted list of occurrences.</summary>
     public static ReadOnlySpan<ulong> Find(ReadOnlySpan<ulong> sorted, int term)
     {
         ReadOnlySpan<ulong> rest = term < 0 ? default : sorted[CountBelow(sorted, Of(term))..];
         return rest.IsEmpty || TermOf(rest[0]) != term ? default : OfFirstTerm(rest);
     }
 
-    /// <summary>The occurrences of the first term among sorted ones, of which there are some.</summary>
+    /// <summary>The first term's occurrences in a sorted, non-empty list of occurrences.</summary>
     public static ReadOnlySpan<ulong> OfFirstTerm(ReadOnlySpan<ulong> sorted)
     {
         ulong next = Of(TermOf(sorted[0]) + 1);

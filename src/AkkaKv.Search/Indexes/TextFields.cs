@@ -5,7 +5,7 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>The text fields of a schema by their bit numbers, as occurrences and queries name them.</summary>
 internal sealed class TextFields
 {
-    // Keeps sums of frequencies far from overflowing.
+    // Caps the weight with which one word is counted, so that sums of frequencies cannot overflow.
     private const int CountPerWordMax = 1 << 20;
 
     private readonly TextField[] _fields;
@@ -28,7 +28,7 @@ internal sealed class TextFields
     /// <summary>The bit number of a text field, by its number in the schema.</summary>
     public int[] BitOf { get; }
 
-    /// <summary>The bits of the fields without NOSTEM.</summary>
+    /// <summary>The bit mask of the text fields that are stemmed (those without NOSTEM).</summary>
     public UInt128 Stemmed { get; }
 
     public int NumberOf(int bit) => _fields[bit].Number;

@@ -6,9 +6,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>
-/// Checks the single values of hashes and JSON documents alike, and puts them into <see cref="Values"/>. After a false, <see cref="Reason"/> says why.
-/// </summary>
+/// <summary>Validates single field values of hashes and JSON documents, and adds them to <see cref="Values"/>. When a method returns false, <see cref="Reason"/> says why.</summary>
 internal sealed class ValueChecker(DocumentValues values)
 {
     /// <summary>
@@ -19,7 +17,7 @@ internal sealed class ValueChecker(DocumentValues values)
 
     private const int PointLengthMax = 128;
 
-    // Has room for two of the largest doubles in full.
+    // The buffer for a failure's reason, large enough for two of the largest doubles written in full.
     private readonly byte[] _reason = new byte[2 * IndexingFailures.TextLengthMax];
     private int _reasonLength;
     private long _bytes;
@@ -34,7 +32,7 @@ internal sealed class ValueChecker(DocumentValues values)
         _bytes = 0;
     }
 
-    /// <summary>A hash field's value, or a JSON string.</summary>
+    /// <summary>Validates a hash field's value or a JSON string, and adds it to the values to index.</summary>
     public bool TryAdd(FieldDefinition field, ReadOnlySpan<byte> text)
     {
         if (field is NumericField)
@@ -76,7 +74,7 @@ internal sealed class ValueChecker(DocumentValues values)
 
     public bool TryCharge(long bytes) => (_bytes += bytes) <= BytesMax || Fail("The indexed values are larger than 32 MB"u8);
 
-    /// <summary>Records the reason and returns false.</summary>
+    /// <summary>Records why a value cannot be indexed, and returns false.</summary>
     public bool Fail(ReadOnlySpan<byte> reason)
     {
         reason.CopyTo(_reason);

@@ -9,9 +9,9 @@ namespace AkkaKv.Search.Matching;
 /// A superset of the documents that match a condition. Each candidate is tested, so a source may include extra, duplicate or stale ids. It only must not miss a
 /// document that stays unchanged.
 /// </summary>
-/// <param name="Count">About how many there are.</param>
-/// <param name="Documents">Ids, with a <see cref="Pause"/> where the source has worked for a step without finding one.</param>
-/// <param name="IsEverything">Whether these are all ids, each once. No write can then make it miss a document.</param>
+/// <param name="Count">The approximate number of candidate documents.</param>
+/// <param name="Documents">The candidates' document ids, with a <see cref="Pause"/> wherever a whole step found none.</param>
+/// <param name="IsEverything">Whether the candidates are all document ids, each once. No write can then make the source miss a document.</param>
 internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, bool IsEverything = false)
 {
     public const int Pause = -1;
@@ -25,14 +25,14 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
 
     public static CandidateSource Everything(DocumentTable documents) => new(documents.Count, ReadAll(documents), IsEverything: true);
 
-    /// <param name="index">The index.</param>
-    /// <param name="terms">Ids of terms. That of a term stays valid as long as one of its documents stays as it is.</param>
-    /// <param name="count">The sum of their documents.</param>
-    /// <param name="meter">The query's work.</param>
+    /// <param name="index">The inverted index that holds the terms' postings.</param>
+    /// <param name="terms">The term ids. A term's id stays valid as long as one of its documents is unchanged.</param>
+    /// <param name="count">The sum of the terms' document counts.</param>
+    /// <param name="meter">The meter that counts the query's work.</param>
     public static CandidateSource OfTerms(TermIndex index, IReadOnlyList<int> terms, long count, StepMeter meter) =>
         new(count, ReadPostings(index.Postings, terms, BatchLengthFor(count), meter));
 
-    /// <summary>The documents with a number between two, both included.</summary>
+    /// <summary>The candidate documents with a value from <paramref name="min"/> to <paramref name="max"/>, inclusive.</summary>
     public static CandidateSource OfRange(OrderedTree<NumberEntry> tree, double min, double max, StepMeter meter)
     {
         meter.Add(2 * SeekUnits);
@@ -46,10 +46,10 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
         return sources.Count == 1 ? sources[0] : new(sources.Sum(source => source.Count), sources.SelectMany(source => source.Documents));
     }
 
-    /// <summary>The documents that a sliced search reports.</summary>
+    /// <summary>The candidate documents reported by a search that runs in steps.</summary>
     public static CandidateSource OfSearch(long count, Func<Action<int>, IEnumerable<WorkStep>> search) => new(count, ReadSearch(search));
 
-    /// <summary>One entry more than expected shows where they end.</summary>
+    /// <summary>The batch length for reading index entries: one more than expected, so that the same read detects their end.</summary>
     private static int BatchLengthFor(long count) => (int)Math.Min(count + 1, BatchLengthMax);
 
     private static IEnumerable<int> ReadAll(DocumentTable documents)

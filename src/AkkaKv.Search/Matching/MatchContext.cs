@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Matching;
 /// <summary>State shared by the conditions of one query, including the document under test.</summary>
 internal sealed class MatchContext
 {
-    /// <summary>A document is tested within one step, so that it cannot change meanwhile. This bounds that step to some tens of milliseconds.</summary>
+    /// <summary>The work limit for testing one document. The test runs in one step so that the document cannot change, and this bounds the step to some tens of milliseconds.</summary>
     public const int UnitsPerDocumentMax = 1 << 20;
 
     public MatchContext(SearchIndex index, long nowMs, Scorer scorer)
@@ -31,10 +31,10 @@ internal sealed class MatchContext
 
     public int Document { get; private set; }
 
-    /// <summary>Valid until the end of the step.</summary>
+    /// <summary>The record of the document under test, valid until the end of the step.</summary>
     public DocumentRecord Record { get; private set; }
 
-    /// <summary>The work on this document so far.</summary>
+    /// <summary>The work units spent so far on the document under test.</summary>
     public long Units { get; private set; }
 
     public void TurnTo(int document, DocumentRecord record) => (Document, Record, Units) = (document, record, 0);

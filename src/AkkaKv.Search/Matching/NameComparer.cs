@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Matching;
 
-/// <summary>Compares the names of terms, and lets a collection be asked with a span.</summary>
+/// <summary>Compares term names, and allows collection lookups by span.</summary>
 internal sealed class NameComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
 {
     public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);

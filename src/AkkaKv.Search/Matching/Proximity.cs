@@ -2,12 +2,12 @@ using AkkaKv.Search.Matching.Conditions;
 
 namespace AkkaKv.Search.Matching;
 
-/// <summary>Compares the positions of the words with which some conditions have matched. Conditions without words are left out.</summary>
+/// <summary>Compares the positions of the words that query conditions have matched, for SLOP and scoring. Conditions without words are ignored.</summary>
 internal sealed class Proximity(MatchContext context)
 {
     private readonly List<int> _positions = [];
 
-    // For each condition, what is left of its ascending positions.
+    // For each condition, the range of its ascending word positions that is not yet consumed.
     private readonly List<(int Next, int End)> _runs = [];
 
     /// <summary>Whether each condition has a word such that at most <paramref name="slop"/> other words lie between them all.</summary>

@@ -18,10 +18,10 @@ public sealed class QueryMatcher : IDisposable
     private const int UnitsPerCandidate = 4;
     private const int UnitsPerKeyLookup = 16;
 
-    // A filter is tested inside a vector search until one step of that takes about two milliseconds.
+    // A filter is tested inside a vector search only while one search step stays below this much work, about two milliseconds.
     private const int FilterUnitsPerStepMax = 2000 * UnitsPerMicrosecond;
 
-    // A longer list would take too long to grow.
+    // The maximum length of a collected candidate list; a longer list would take too long to grow.
     private const int FewCandidatesMax = 1 << 18;
 
     private readonly DocumentTable _documents;
@@ -35,7 +35,7 @@ public sealed class QueryMatcher : IDisposable
     private readonly LinkedListNode<DocumentTable.Reader> _reader;
     private bool _hasStatistics;
 
-    /// <summary>Prepares a query.</summary>
+    /// <summary>Prepares the matcher for one query on an index.</summary>
     public QueryMatcher(SearchIndex index, Query query, QueryScope scope, Scorer scorer)
     {
         _documents = index.Documents;
@@ -61,11 +61,7 @@ public sealed class QueryMatcher : IDisposable
         return names;
     }
 
-    /// <summary>
-    /// Gives each visible match once to <paramref name="accept"/>, until that returns false. The document matches at the time of the call. With KNN, those that
-    /// have not changed come by distance and then by key; otherwise there is no order. A caller that needs more than a microsecond reports it by
-    /// <see cref="Charge"/>.
-    /// </summary>
+    /// <summary>Passes each visible match once to <paramref name="accept"/>, until that returns false. The document matches at the time of the call. With KNN, unchanged documents come by distance and then by key; otherwise there is no order. A caller that needs more than a microsecond per match reports it with <see cref="Charge"/>.</summary>
     public IEnumerable<WorkStep> Run(Func<Match, bool> accept)
     {
         IEnumerable<WorkStep> statistics = _hasStatistics || _context.Scoring.Scorer == Scorer.None ? [] : _context.Statistics.Read(_scope.Statistics, Meter);
@@ -182,7 +178,7 @@ public sealed class QueryMatcher : IDisposable
         return accept(match);
     }
 
-    /// <summary>Shows each candidate and each written document once, until <paramref name="visit"/> returns false.</summary>
+    /// <summary>Visits each candidate and each document written during the query once, until <paramref name="visit"/> returns false.</summary>
     private IEnumerable<WorkStep> Scan(CandidateSource candidates, Func<int, bool> visit)
     {
         DocumentSet? seen = candidates.IsEverything ? null : new DocumentSet();
@@ -242,7 +238,7 @@ public sealed class QueryMatcher : IDisposable
         }
     }
 
-    /// <summary>Tests the filter inside the vector search if it is cheap and leaves many documents. Otherwise it finds those that pass first.</summary>
+    /// <summary>Finds the nearest documents that pass the filter. A cheap filter that leaves many documents is tested inside the vector search; any other filter is evaluated first.</summary>
     private IEnumerable<WorkStep> FindNearest(NearestRequest request, CandidateSource candidates, Func<int, bool> passes, List<int> hits)
     {
         VectorQuery query = _vector!;

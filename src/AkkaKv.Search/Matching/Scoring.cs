@@ -2,7 +2,7 @@ using AkkaKv.Search.Indexes;
 
 namespace AkkaKv.Search.Matching;
 
-/// <summary>The formulas of the scorers. Where Redis computes with floats, so do they, because clients see all digits.</summary>
+/// <summary>The relevance formulas of the scorers. They use single precision wherever Redis does, because clients see all digits.</summary>
 internal sealed class Scoring(Scorer scorer, TextStatistics statistics)
 {
     private const float K1 = 1.2f;
@@ -45,10 +45,10 @@ internal sealed class Scoring(Scorer scorer, TextStatistics statistics)
     /// <summary>The score of a condition on a number, a point or a vector.</summary>
     public double OfValue(double weight, DocumentRecord record) => IsOkapi ? 0 : OfTerm(weight, 1, 1, record);
 
-    /// <summary>Adds an alternative that matches to the others.</summary>
+    /// <summary>Combines the score of one more matching OR alternative with the score so far.</summary>
     public double AddAlternative(double sum, double score) => scorer == Scorer.DisMax ? Math.Max(sum, score) : sum + score;
 
-    /// <summary>A document's score from that of the query's conditions and the distance between their words.</summary>
+    /// <summary>A document's final score, from the summed scores of the query's conditions and the distance between the matched words.</summary>
     public double OfDocument(double sum, int distance, DocumentRecord record)
     {
         int norm = scorer == Scorer.TfIdf ? record.Summary.FrequencyMax : record.Summary.Length;

@@ -13,7 +13,7 @@ internal sealed class TermExpansion
 
     private readonly TermPattern _pattern;
 
-    // All names that can match start with this.
+    // The prefix shared by all term names that the pattern can match.
     private readonly byte[] _prefix;
 
     public TermExpansion(TermKind kind, int field, TermPattern pattern)
@@ -38,7 +38,7 @@ internal sealed class TermExpansion
         _ => 2 + (name.Length / 128),
     };
 
-    /// <summary>Shows each term that might match to <paramref name="visit"/>, with whether it does, until that returns false.</summary>
+    /// <summary>Calls <paramref name="visit"/> with each term that might match the pattern and whether it does, until the callback returns false.</summary>
     public IEnumerable<WorkStep> Run(TermIndex terms, StepMeter meter, Func<int, bool, bool> visit)
     {
         for (byte[]? from = _prefix; from is not null;)
@@ -51,7 +51,7 @@ internal sealed class TermExpansion
         }
     }
 
-    /// <summary>Returns the name to continue with, because ids do not last beyond a step; null at the end.</summary>
+    /// <summary>Visits a batch of terms. Returns the term name to continue from, because term ids do not last beyond a step; null at the end.</summary>
     private byte[]? VisitSome(TermIndex terms, byte[] from, StepMeter meter, Func<int, bool, bool> visit, out bool endsStep)
     {
         Span<int> batch = stackalloc int[BatchLength];

@@ -88,7 +88,7 @@ public sealed class TextStatistics
         }
     }
 
-    /// <summary>How many documents have a term of the index; at least 1.</summary>
+    /// <summary>The number of documents that contain the given term; at least 1.</summary>
     internal long DocumentsOf(int term)
     {
         ReadOnlySpan<byte> name = _terms.NameOf(term);

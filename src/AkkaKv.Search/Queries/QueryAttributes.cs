@@ -5,11 +5,11 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Queries;
 
 /// <summary>An attribute of a clause, or an option inside a KNN clause.</summary>
-/// <param name="Name">As the query spells it, without a dollar sign.</param>
-/// <param name="Value">With a parameter filled in.</param>
+/// <param name="Name">The attribute's name as the query spells it, without the dollar sign.</param>
+/// <param name="Value">The attribute's value, with any parameter substituted.</param>
 internal readonly record struct QueryAttribute(string Name, byte[] Value)
 {
-    /// <summary>The name in lower case.</summary>
+    /// <summary>The attribute's name in lower case.</summary>
     public string Key => Name.ToLowerInvariant();
 
     /// <summary>Reads the value of the attribute that <paramref name="name"/> names.</summary>
@@ -17,10 +17,10 @@ internal readonly record struct QueryAttribute(string Name, byte[] Value)
         new(SearchErrors.Show(name.Text.Span), reader.ValueOf(reader.TakeValue()).ToArray());
 }
 
-/// <summary>Reads <c>=>{$name: value; …}</c>.</summary>
+/// <summary>Parses the attribute list of a query clause, written <c>=>{$name: value; …}</c>.</summary>
 internal static class QueryAttributes
 {
-    /// <summary>Reads the list, from its arrow on.</summary>
+    /// <summary>Parses an attribute list, starting at its arrow.</summary>
     public static List<QueryAttribute> Read(QueryReader reader)
     {
         reader.Take();
@@ -42,7 +42,7 @@ internal static class QueryAttributes
         return attributes;
     }
 
-    /// <summary>Reads the list and applies it to the node before it.</summary>
+    /// <summary>Parses an attribute list and applies it to the preceding query node.</summary>
     public static QueryNode? Apply(QueryReader reader, QueryNode? node, VectorClauses vectors)
     {
         foreach (QueryAttribute attribute in Read(reader))
@@ -67,7 +67,7 @@ internal static class QueryAttributes
     /// <summary>The error for an attribute that its clause does not have.</summary>
     public static SearchException Unknown(QueryAttribute attribute) => new($"Invalid attribute {attribute.Name}");
 
-    // Distance and order mean something only among several words. A slop of -1 is that of the whole query.
+    // Applies slop and word order to a node; they matter only among several words. A slop of -1 means the whole query's slop.
     private static QueryNode WithPositions(QueryReader reader, QueryNode node, int? slop, bool? isInOrder) =>
         node is AndNode words && !reader.Index.NoOffsets
             ? words with { Slop = slop >= 0 ? slop : words.Slop, IsInOrder = (isInOrder ?? words.IsInOrder) || reader.Options.IsInOrder }

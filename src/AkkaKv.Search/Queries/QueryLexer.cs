@@ -92,7 +92,7 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
         return ReadTerm(start) ?? (Signs.Contains(text[start]) ? Take(TokenKind.Sign, start, start, start + 1, start + 1) : null);
     }
 
-    // A value, with a star on neither, one or both of its sides.
+    // Reads a term token, which may have a wildcard star on either or both sides.
     private QueryToken? ReadTerm(int start)
     {
         bool starBefore = At(start) == '*';
@@ -136,7 +136,7 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
         return new QueryToken(kind, offset, text.AsMemory(textStart..textEnd));
     }
 
-    // Each of these returns its argument if nothing of its kind starts there.
+    // Returns the end of the word at an offset. Like the scanners below, it returns the offset itself if no such token starts there.
     private readonly int WordEnd(int start)
     {
         int end = start;
@@ -182,7 +182,7 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
         int end = DigitsEnd(digits);
         if (At(end) == '.')
         {
-            // Dialect 1 needs digits on both sides of the point, and the later ones on either side.
+            // Dialect 1 needs digits on both sides of the decimal point; later dialects accept digits on either side.
             (bool before, bool after) = (end > digits, char.IsAsciiDigit(At(end + 1)));
             end = (isDialect1 ? before && after : before || after) ? DigitsEnd(end + 1) : end;
         }

@@ -14,13 +14,13 @@ internal sealed class QueryOptionsReader(int defaultDialect)
     /// <summary>The options for the query parser.</summary>
     public QueryOptions Options { get; private set; } = new() { Dialect = defaultDialect };
 
-    /// <summary>TIMEOUT; null if it is not given, and 0 for none.</summary>
+    /// <summary>The TIMEOUT option in milliseconds; null if not given, and 0 for no timeout.</summary>
     public long? TimeoutMs { get; private set; }
 
-    /// <summary>SCORER.</summary>
+    /// <summary>The scoring function chosen by SCORER.</summary>
     public Scorer Scorer { get; private set; } = Scorer.Bm25Std;
 
-    /// <summary>Reads the option at <paramref name="position"/> and moves past it. False, with nothing changed, if it is not one of these.</summary>
+    /// <summary>Parses the option at <paramref name="position"/> and moves past it. Returns false and changes nothing unless both FT.SEARCH and FT.AGGREGATE have the option.</summary>
     public bool TryRead(in Arguments arguments, ref int position)
     {
         var cursor = new ArgumentCursor(arguments, position);

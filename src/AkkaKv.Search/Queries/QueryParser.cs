@@ -3,7 +3,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Queries;
 
 /// <summary>Parses the query of FT.SEARCH and FT.AGGREGATE.</summary>
-/// <remarks>A null node is a part of only stop words. It is left out of whatever contains it, unlike a <see cref="NothingNode"/>.</remarks>
+/// <remarks>The parser represents a query part of only stop words as a null node. Unlike a <see cref="NothingNode"/>, it is dropped from its parent.</remarks>
 public sealed class QueryParser
 {
     private readonly QueryReader _reader;
@@ -32,7 +32,7 @@ public sealed class QueryParser
             : new Query(filter ?? new NothingNode(), null);
         if (_reader.Next.Kind == TokenKind.Arrow)
         {
-            // The arrow is legal; what follows it is not.
+            // Skip the arrow, so that the syntax error points at the token after it.
             _reader.Take();
             throw _reader.SyntaxError();
         }
@@ -70,7 +70,7 @@ public sealed class QueryParser
         return true;
     }
 
-    // The fields are those named by "@field:" around the expression; null if there is no such name.
+    // Parses an expression. <paramref name="fields"/> are the text fields named by an enclosing "@field:"; null if there is none.
     private QueryNode? ReadExpression(int rank, UInt128? fields)
     {
         QueryNode? left = ReadOperand(fields);

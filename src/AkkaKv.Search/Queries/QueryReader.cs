@@ -25,19 +25,19 @@ internal sealed class QueryReader
 
     public QueryOptions Options { get; }
 
-    /// <summary>Dialects 2, 3 and 4 have the same syntax.</summary>
+    /// <summary>Whether the query uses dialect 1. Dialects 2, 3 and 4 share one syntax.</summary>
     public bool IsDialect1 => Options.Dialect == 1;
 
     /// <summary>The token that is read next.</summary>
     public QueryToken Next { get; private set; }
 
-    /// <summary>Gives the tokens after <see cref="Next"/> without reading them.</summary>
+    /// <summary>A copy of the lexer, for peeking at the tokens after <see cref="Next"/>.</summary>
     public QueryLexer Ahead => _lexer;
 
     /// <summary>Whether the next token is a value or, from dialect 2, a parameter.</summary>
     public bool IsAtValue => Next.IsValue && !(IsDialect1 && Next.NamesParameter);
 
-    /// <summary>An error about a token.</summary>
+    /// <summary>Creates a query error that refers to a token.</summary>
     public static SearchException Error(string message, in QueryToken token) =>
         new($"{message} at offset {token.Offset} near {SearchErrors.Show(token.Text.Span)}");
 
@@ -74,7 +74,7 @@ internal sealed class QueryReader
     /// <summary>Whether the next token is this word, in any case.</summary>
     public bool IsAt(string word) => Next.Kind == TokenKind.Word && Ascii.EqualsIgnoreCase(Next.Text.Span, word);
 
-    /// <summary>Whether an arrow and this bracket follow.</summary>
+    /// <summary>Whether the next tokens are <c>=></c> and the given bracket.</summary>
     public bool IsAtArrow(char bracket) => Next.Kind == TokenKind.Arrow && Ahead.Next().Sign == bracket;
 
     /// <summary>The text of a token with its escapes, or the value of the parameter that it names.</summary>
@@ -128,10 +128,10 @@ internal sealed class QueryReader
         return field is T || IsDialect1 ? field as T : throw Error(field is null ? "Unknown field" : $"Expected a {type} field", token);
     }
 
-    /// <summary>The field of this name, or null.</summary>
+    /// <summary>The schema field with the given name, or null.</summary>
     public FieldDefinition? FindField(string name)
     {
-        // A table pays only for a query that names many fields.
+        // A lookup table of field names pays off only for a query that names many fields.
         const int ScannedPartsMax = 32;
         return _parts <= ScannedPartsMax
             ? Index.FindField(name)

@@ -7,10 +7,10 @@ internal enum TokenKind
     Word,
     Number,
 
-    /// <summary><c>$name</c>.</summary>
+    /// <summary>A parameter reference, written <c>$name</c>.</summary>
     Parameter,
 
-    /// <summary><c>@name</c>.</summary>
+    /// <summary>A field reference, written <c>@name</c>.</summary>
     Field,
 
     /// <summary>From dialect 2: text between a pair of double or single quotes.</summary>
@@ -27,10 +27,10 @@ internal enum TokenKind
     Sign,
 }
 
-/// <summary>A piece of a query.</summary>
+/// <summary>A token of a search query.</summary>
 /// <param name="Kind">The kind of token.</param>
-/// <param name="Offset">Where it starts in the query.</param>
-/// <param name="Text">Its text with escapes, but without quotes, stars and the sign of a field or a parameter.</param>
+/// <param name="Offset">The token's start offset in the query.</param>
+/// <param name="Text">The token's text with escapes, but without quotes, stars and the sign of a field or parameter.</param>
 internal readonly record struct QueryToken(TokenKind Kind, int Offset, ReadOnlyMemory<byte> Text)
 {
     /// <summary>The kind of a pattern.</summary>
@@ -39,9 +39,9 @@ internal readonly record struct QueryToken(TokenKind Kind, int Offset, ReadOnlyM
     /// <summary>Whether the text is the name of a parameter, which is so in <c>$name</c> and in patterns such as <c>$name*</c>.</summary>
     public bool NamesParameter { get; init; }
 
-    /// <summary>Whether it stands for one literal value.</summary>
+    /// <summary>Whether the token stands for one literal value.</summary>
     public bool IsValue => Kind is TokenKind.Word or TokenKind.Number or TokenKind.Parameter or TokenKind.Quoted;
 
-    /// <summary>The character of a sign; zero for other kinds.</summary>
+    /// <summary>The character of a punctuation token; zero for other tokens.</summary>
     public char Sign => Kind == TokenKind.Sign ? (char)Text.Span[0] : '\0';
 }

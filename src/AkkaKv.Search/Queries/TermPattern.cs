@@ -3,29 +3,27 @@ namespace AkkaKv.Search.Queries;
 /// <summary>How a <see cref="TermPattern"/> compares.</summary>
 public enum PatternKind
 {
-    /// <summary>The whole term.</summary>
+    /// <summary>Matches the whole term exactly.</summary>
     Exact,
 
-    /// <summary><c>text*</c>.</summary>
+    /// <summary>A prefix pattern, written <c>text*</c>.</summary>
     Prefix,
 
-    /// <summary><c>*text</c>.</summary>
+    /// <summary>A suffix pattern, written <c>*text</c>.</summary>
     Suffix,
 
-    /// <summary><c>*text*</c>.</summary>
+    /// <summary>An infix pattern, written <c>*text*</c>.</summary>
     Infix,
 
-    /// <summary><c>w'te?t*'</c>.</summary>
+    /// <summary>A wildcard pattern, written <c>w'te?t*'</c>.</summary>
     Wildcard,
 
-    /// <summary><c>%text%</c>, with one pair of signs for each edit.</summary>
+    /// <summary>A fuzzy pattern, written <c>%text%</c> with one pair of percent signs per allowed edit.</summary>
     Fuzzy,
 }
 
-/// <summary>Selects words or tags.</summary>
-/// <param name="Kind">How it compares.</param>
-/// <param name="Text">
-/// In the form in which terms are indexed: without escapes, and in lower case unless the field is case-sensitive. A wildcard keeps its escapes.
-/// </param>
+/// <summary>A query pattern that selects indexed words or tags.</summary>
+/// <param name="Kind">How the pattern is compared with a term.</param>
+/// <param name="Text">The pattern's text as terms are indexed: without escapes, and in lower case unless the field is case-sensitive. A wildcard keeps its escapes.</param>
 /// <param name="EditsMax">The Levenshtein distance of a fuzzy pattern.</param>
 public sealed record TermPattern(PatternKind Kind, byte[] Text, int EditsMax = 0);

@@ -32,14 +32,14 @@ internal sealed class TextClauses
         }
     }
 
-    // Without positions, Redis takes any distance and order.
+    // Whether the index stores word positions. Without them, Redis accepts any word distance and order.
     private bool HasPositions => !_reader.Index.NoOffsets;
 
     private int? Slop => HasPositions ? _reader.Options.Slop : null;
 
     private bool IsInOrder => HasPositions && _reader.Options.IsInOrder;
 
-    /// <summary>The bit of the text field that a token names; none if dialect 1 does not know it.</summary>
+    /// <summary>The bit mask of the text field that a token names; 0 for an unknown field in dialect 1.</summary>
     public UInt128 MaskOf(in QueryToken name) =>
         _reader.FieldOf<TextField>(name, "TEXT") is { } named ? UInt128.One << _fields.FindIndex(field => field.Number == named.Number) : 0;
 
@@ -49,8 +49,8 @@ internal sealed class TextClauses
     /// <summary>Whether a node is as <see cref="Intersect"/> makes it, so that it can take more children.</summary>
     public bool IsPlain(AndNode node) => !node.IsPhrase && node.Weight == 1 && node.Slop == Slop && node.IsInOrder == IsInOrder;
 
-    /// <summary>Reads one clause; null for a stop word.</summary>
-    /// <param name="fields">The fields that the query names for it, or null.</param>
+    /// <summary>Parses one text clause; returns null for a stop word.</summary>
+    /// <param name="fields">The text fields that the query names for the clause, or null.</param>
     public QueryNode? Read(UInt128? fields)
     {
         QueryToken token = _reader.Next;

@@ -18,7 +18,7 @@ internal sealed class VectorClauses(QueryReader reader)
     private readonly HashSet<string> _distanceNames = [];
     private int _ranges;
 
-    /// <summary>Reads what follows <c>@field:[</c> if that is a word.</summary>
+    /// <summary>Parses a VECTOR_RANGE clause, which starts with a word after <c>@field:[</c>.</summary>
     public VectorRangeNode ReadRange(in QueryToken name)
     {
         if (!reader.IsAt("VECTOR_RANGE"))
@@ -41,7 +41,7 @@ internal sealed class VectorClauses(QueryReader reader)
             : throw BadQuery($"negative radius ({radius.ToString(CultureInfo.InvariantCulture)}) given in a range query");
     }
 
-    /// <summary>Applies an attribute to a range.</summary>
+    /// <summary>Applies a query attribute to a VECTOR_RANGE clause.</summary>
     public VectorRangeNode Apply(VectorRangeNode range, QueryAttribute attribute) => attribute.Key switch
     {
         DistanceAttribute => range with { DistanceName = NameDistance(range.DistanceName, attribute.Value) },
@@ -96,7 +96,7 @@ internal sealed class VectorClauses(QueryReader reader)
             }
         }
 
-        // The size of batches is checked, but means nothing: the graph is searched once, with the filter.
+        // BATCH_SIZE is validated but has no effect: the graph is searched once, with the filter.
         int? batchSize = PositiveOf(options, "batch_size", int.MaxValue);
         int? efRuntime = PositiveOf(options, "ef_runtime", SchemaLimits.EfRuntimeMax);
         bool isExact = options.TryGetValue("hybrid_policy", out byte[]? policy) && IsExact(policy);

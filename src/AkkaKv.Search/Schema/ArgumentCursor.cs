@@ -44,11 +44,11 @@ internal sealed class ArgumentCursor(Arguments arguments, int position)
         return null;
     }
 
-    /// <summary>The next argument.</summary>
+    /// <summary>Consumes the next argument as the value of an option.</summary>
     public ReadOnlySpan<byte> Read(string option) =>
         Remaining > 0 ? arguments[Position++] : throw Bad(option, "Expected an argument, but none provided");
 
-    /// <summary>A name, path or expression, with one character for each byte.</summary>
+    /// <summary>Reads a name, path or expression argument, with one character for each byte.</summary>
     public string ReadText(string option)
     {
         ReadOnlySpan<byte> text = Read(option);
@@ -57,7 +57,7 @@ internal sealed class ArgumentCursor(Arguments arguments, int position)
             : throw Bad(option, $"Value is limited to {SchemaLimits.TextLengthMax} bytes");
     }
 
-    /// <summary>A whole number between two bounds, which are included.</summary>
+    /// <summary>Reads an integer argument between two inclusive bounds.</summary>
     public long ReadInteger(string option, long min, long max)
     {
         double value = ReadNumber(option, min, double.MaxValue);
@@ -66,13 +66,13 @@ internal sealed class ArgumentCursor(Arguments arguments, int position)
             : (long)value;
     }
 
-    /// <summary>A number between two bounds, which are included.</summary>
+    /// <summary>Reads a numeric argument between two inclusive bounds.</summary>
     public double ReadNumber(string option, double min, double max) =>
         !NumberText.TryParse(Read(option), out double value) ? throw Bad(option, "Could not convert argument to expected type")
         : value < min || value > max ? throw Bad(option, "Value is outside acceptable bounds")
         : value;
 
-    /// <summary>The length of a list whose items all follow.</summary>
+    /// <summary>Reads a count argument, and checks that as many arguments follow.</summary>
     public int ReadCount(string option, int max)
     {
         int count = (int)ReadInteger(option, 0, max);
@@ -82,7 +82,7 @@ internal sealed class ArgumentCursor(Arguments arguments, int position)
     /// <summary>Reads a count and that many texts.</summary>
     public string[] ReadTexts(string option, int max) => [.. Enumerable.Range(0, ReadCount(option, max)).Select(_ => ReadText(option))];
 
-    /// <summary>The value of LANGUAGE, which must be English.</summary>
+    /// <summary>Reads the value of LANGUAGE, which must be English.</summary>
     public void ReadLanguage()
     {
         if (!Accept("english"))

@@ -6,7 +6,7 @@ using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Schema;
 
-/// <summary>Reads FT.CREATE and FT.ALTER. Whatever is wrong or not served is a <see cref="SearchException"/>.</summary>
+/// <summary>Parses FT.CREATE and FT.ALTER. Invalid or unsupported input causes a <see cref="SearchException"/>.</summary>
 public static class DefinitionParser
 {
     /// <summary>Reads a whole FT.CREATE or FT._CREATEIFNX.</summary>
@@ -26,7 +26,7 @@ public static class DefinitionParser
 
         index = cursor.Remaining > 0 ? AddFields(cursor, index) : throw new SearchException("Fields arguments are missing");
 
-        // Tools and loads judge a definition without making an index of it.
+        // Validate the FILTER now, because tools and loaders check a definition without building its index.
         _ = DocumentFilter.Of(index);
         return index;
     }

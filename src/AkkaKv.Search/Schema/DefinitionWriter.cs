@@ -40,7 +40,7 @@ public static class DefinitionWriter
         {
             words.AddRange([field.Identifier, "AS", field.Name, SchemaNames.TypeOf(field), .. ValuesOf(field)]);
 
-            // Redis takes these three only after the options of the type.
+            // Redis accepts SORTABLE, UNF and NOINDEX only after the field type's own options.
             words.AddRange(SchemaNames.FlagsOf(field).OrderBy(flag => flag is "SORTABLE" or "UNF" or "NOINDEX"));
         }
 

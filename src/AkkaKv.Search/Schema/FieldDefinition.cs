@@ -3,7 +3,7 @@ namespace AkkaKv.Search.Schema;
 /// <summary>One field of a schema. In all its strings, a character is one byte.</summary>
 public abstract record FieldDefinition
 {
-    /// <summary>The position in the schema, from 0.</summary>
+    /// <summary>The field's position in the schema, from 0.</summary>
     public required int Number { get; init; }
 
     /// <summary>The hash field or JSON path that has the value.</summary>
@@ -12,7 +12,7 @@ public abstract record FieldDefinition
     /// <summary>What queries call the field: the name after AS, or else the identifier.</summary>
     public required string Name { get; init; }
 
-    /// <summary>SORTABLE.</summary>
+    /// <summary>Whether the field is declared SORTABLE.</summary>
     public bool IsSortable { get; init; }
 
     /// <summary>UNF: the value is sorted as it is, not in lower case.</summary>
@@ -35,28 +35,28 @@ public abstract record StringField : FieldDefinition
     public bool HasSuffixTrie { get; init; }
 }
 
-/// <summary>TEXT.</summary>
+/// <summary>A schema field of type TEXT, for full-text search.</summary>
 public sealed record TextField : StringField
 {
     /// <summary>WEIGHT: how many times an occurrence of a word in this field counts.</summary>
     public double Weight { get; init; } = 1;
 
-    /// <summary>NOSTEM.</summary>
+    /// <summary>NOSTEM: the field's words are not stemmed.</summary>
     public bool NoStem { get; init; }
 }
 
-/// <summary>TAG.</summary>
+/// <summary>A schema field of type TAG, whose values are matched as whole tags.</summary>
 public sealed record TagField : StringField
 {
-    /// <summary>SEPARATOR; null if a value is one tag, which is the default for JSON.</summary>
+    /// <summary>The SEPARATOR between tags; null if each value is one tag, which is the default for JSON.</summary>
     public byte? Separator { get; init; }
 
-    /// <summary>CASESENSITIVE.</summary>
+    /// <summary>CASESENSITIVE: tags are not converted to lower case.</summary>
     public bool IsCaseSensitive { get; init; }
 }
 
-/// <summary>NUMERIC.</summary>
+/// <summary>A schema field of type NUMERIC.</summary>
 public sealed record NumericField : FieldDefinition;
 
-/// <summary>GEO: "longitude,latitude".</summary>
+/// <summary>A schema field of type GEO, whose values have the form "longitude,latitude".</summary>
 public sealed record GeoField : FieldDefinition;

@@ -36,12 +36,12 @@ internal static class FieldParser
             throw new SearchException($"Field `{name}` cannot be defined with both `NOINDEX` and `INDEXMISSING`");
         }
 
-        // Redis sorts these as they are, and says so in FT.INFO.
+        // Redis sorts JSON, NUMERIC and case-sensitive TAG fields without normalization, and shows UNF for them in FT.INFO.
         bool impliesUnf = on == DocumentType.Json || field is NumericField or TagField { IsCaseSensitive: true };
         return field.IsSortable && impliesUnf ? field with { IsUnnormalized = true } : field;
     }
 
-    // Null if the next argument is not an option of this field.
+    // Parses one field option and returns the updated field; null if the next argument is not an option of this field.
     private static FieldDefinition? ReadOption(ArgumentCursor cursor, FieldDefinition field) => field switch
     {
         _ when cursor.Accept("INDEXMISSING") => field with { IndexesMissing = true },
@@ -59,7 +59,7 @@ internal static class FieldParser
         _ => null,
     };
 
-    // In "title TEXT SORTABLE weight NUMERIC", the word is the next field's name.
+    // Consumes an option that has a value, unless the word is the next field's name, as "weight" is in "title TEXT SORTABLE weight NUMERIC".
     private static bool AcceptWithValue(ArgumentCursor cursor, string option) =>
         cursor.Is(option) && !cursor.Is("AS", ahead: 1) && !Types.Any(type => cursor.Is(type, ahead: 1)) && cursor.Accept(option);
 

@@ -3,10 +3,10 @@ namespace AkkaKv.Search.Schema;
 /// <summary>The type of the keys that an index covers.</summary>
 public enum DocumentType
 {
-    /// <summary>Hashes.</summary>
+    /// <summary>The index covers hashes.</summary>
     Hash,
 
-    /// <summary>JSON documents.</summary>
+    /// <summary>The index covers JSON documents.</summary>
     Json,
 }
 
@@ -16,10 +16,10 @@ public sealed record IndexDefinition
     /// <summary>The name of the index.</summary>
     public required string Name { get; init; }
 
-    /// <summary>ON.</summary>
+    /// <summary>The type of the indexed keys, from the ON option.</summary>
     public DocumentType On { get; init; }
 
-    /// <summary>A key belongs to the index if it starts with one of these. Never empty: the empty prefix stands for all keys.</summary>
+    /// <summary>The prefixes of the keys that the index covers. The list is never empty: the empty prefix stands for all keys.</summary>
     public IReadOnlyList<string> Prefixes { get; init; } = [""];
 
     /// <summary>FILTER: an expression that a document must meet to be indexed.</summary>
@@ -28,7 +28,7 @@ public sealed record IndexDefinition
     /// <summary>SCORE: the factor of a document's relevance.</summary>
     public double DefaultScore { get; init; } = 1;
 
-    /// <summary>SCORE_FIELD: where a document has a factor of its own.</summary>
+    /// <summary>SCORE_FIELD: the field that holds a document's own relevance factor.</summary>
     public string? ScoreField { get; init; }
 
     /// <summary>STOPWORDS, in lower case; null for the default list.</summary>
@@ -52,7 +52,7 @@ public sealed record IndexDefinition
     /// <summary>SKIPINITIALSCAN: the keys that exist at FT.CREATE are left out.</summary>
     public bool SkipsInitialScan { get; init; }
 
-    /// <summary>The schema. A field's <see cref="FieldDefinition.Number"/> is its position here.</summary>
+    /// <summary>The schema's fields, ordered by <see cref="FieldDefinition.Number"/>.</summary>
     public required IReadOnlyList<FieldDefinition> Fields { get; init; }
 
     /// <summary>The field that queries call by this name, or null.</summary>

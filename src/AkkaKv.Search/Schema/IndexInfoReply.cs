@@ -6,17 +6,14 @@ using AkkaKv.Search.Indexes;
 namespace AkkaKv.Search.Schema;
 
 /// <summary>The query and cursor counts of an index, for FT.INFO.</summary>
-/// <param name="Queries">How many have been run.</param>
+/// <param name="Queries">The number of queries run on the index.</param>
 /// <param name="Cursors">The open cursors of the index.</param>
-/// <param name="CursorsMax">How many it may have.</param>
+/// <param name="CursorsMax">The maximum number of open cursors for the index.</param>
 /// <param name="ServerCursors">The open cursors of all indexes.</param>
 public readonly record struct IndexUsage(long Queries, int Cursors, int CursorsMax, int ServerCursors);
 
 /// <summary>The reply of FT.INFO.</summary>
-/// <remarks>
-/// Names, order and types are those of Redis 8, because some clients read by position. That is also why the figures of structures that only Redis
-/// has are there, as zeros.
-/// </remarks>
+/// <remarks>FT.INFO's field names, order and types match Redis 8, because some clients read by position. For the same reason, figures for structures that only Redis has are reported as zeros.</remarks>
 public static class IndexInfoReply
 {
     /// <summary>The figures, at any level of the reply, whose value for a cluster is the sum of its shards'. A word counts in each shard that has it.</summary>
@@ -33,12 +30,12 @@ public static class IndexInfoReply
         "bytes_collected", "total_ms_run", "total_cycles", "average_cycle_time_ms", "last_run_time_ms", "gc_numeric_trees_missed", "gc_blocks_denied",
     ];
 
-    /// <summary>Writes the reply.</summary>
-    /// <param name="reply">Where it goes.</param>
-    /// <param name="index">The definition.</param>
-    /// <param name="figures">The counts and sizes.</param>
+    /// <summary>Writes the reply of FT.INFO.</summary>
+    /// <param name="reply">The writer that receives the reply.</param>
+    /// <param name="index">The index's definition.</param>
+    /// <param name="figures">The index's counts and sizes.</param>
     /// <param name="builtShare">How much of the index is built, from 0 to 1.</param>
-    /// <param name="usage">Its queries and cursors.</param>
+    /// <param name="usage">The index's query and cursor counts.</param>
     public static void Write(ReplyWriter reply, IndexDefinition index, IndexStatistics figures, double builtShare, IndexUsage usage = default) =>
         WriteValue(reply, new Map(
         [
@@ -187,6 +184,6 @@ public static class IndexInfoReply
         }
     }
 
-    // An entry whose value is null is left out.
+    // A map in FT.INFO's reply. An entry whose value is null is left out.
     private sealed record Map((string Name, object? Value)[] Entries, string[]? Flags = null);
 }

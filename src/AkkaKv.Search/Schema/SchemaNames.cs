@@ -3,19 +3,19 @@ namespace AkkaKv.Search.Schema;
 /// <summary>The words by which FT.CREATE and FT.INFO call the parts of a definition.</summary>
 internal static class SchemaNames
 {
-    /// <summary>By the value of <see cref="VectorType"/>.</summary>
+    /// <summary>The keywords of the vector component types, indexed by <see cref="VectorType"/>.</summary>
     public static readonly string[] VectorTypes = ["FLOAT32", "FLOAT64", "FLOAT16"];
 
-    /// <summary>By the value of <see cref="VectorMetric"/>.</summary>
+    /// <summary>The keywords of the distance metrics, indexed by <see cref="VectorMetric"/>.</summary>
     public static readonly string[] Metrics = ["COSINE", "IP", "L2"];
 
-    /// <summary>HASH or JSON.</summary>
+    /// <summary>The keyword for a document type: HASH or JSON.</summary>
     public static string Of(DocumentType type) => type == DocumentType.Hash ? "HASH" : "JSON";
 
-    /// <summary>FLAT or HNSW.</summary>
+    /// <summary>The keyword for a vector algorithm: FLAT or HNSW.</summary>
     public static string Of(VectorAlgorithm algorithm) => algorithm == VectorAlgorithm.Flat ? "FLAT" : "HNSW";
 
-    /// <summary>The type of a field.</summary>
+    /// <summary>The keyword for a schema field's type.</summary>
     public static string TypeOf(FieldDefinition field) => field switch
     {
         TextField => "TEXT",

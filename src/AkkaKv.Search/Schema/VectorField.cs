@@ -3,10 +3,10 @@ namespace AkkaKv.Search.Schema;
 /// <summary>How the nearest vectors are found.</summary>
 public enum VectorAlgorithm
 {
-    /// <summary>By comparing all.</summary>
+    /// <summary>Exact search, which compares the query with all vectors.</summary>
     Flat,
 
-    /// <summary>Approximately, in a graph.</summary>
+    /// <summary>Approximate search in an HNSW graph.</summary>
     Hnsw,
 }
 
@@ -26,29 +26,29 @@ public enum VectorType
 /// <summary>The distance of two vectors.</summary>
 public enum VectorMetric
 {
-    /// <summary>1 minus the cosine of their angle.</summary>
+    /// <summary>1 minus the cosine of the angle between two vectors.</summary>
     Cosine,
 
-    /// <summary>1 minus their inner product.</summary>
+    /// <summary>1 minus the inner product of two vectors.</summary>
     InnerProduct,
 
-    /// <summary>The square of their Euclidean distance.</summary>
+    /// <summary>The squared Euclidean distance between two vectors.</summary>
     L2,
 }
 
-/// <summary>VECTOR.</summary>
+/// <summary>A schema field of type VECTOR.</summary>
 public sealed record VectorField : FieldDefinition
 {
-    /// <summary>FLAT or HNSW.</summary>
+    /// <summary>The vector search algorithm: FLAT or HNSW.</summary>
     public required VectorAlgorithm Algorithm { get; init; }
 
-    /// <summary>TYPE.</summary>
+    /// <summary>TYPE: the number format of the vector's components.</summary>
     public required VectorType Type { get; init; }
 
-    /// <summary>DIM.</summary>
+    /// <summary>DIM: the number of components in a vector.</summary>
     public required int Dimensions { get; init; }
 
-    /// <summary>DISTANCE_METRIC.</summary>
+    /// <summary>DISTANCE_METRIC: how the distance between two vectors is computed.</summary>
     public required VectorMetric Metric { get; init; }
 
     /// <summary>M: the links of a node in a layer of the graph.</summary>

@@ -7,7 +7,7 @@ internal static class VectorFieldParser
     private static readonly string[] OfFlat = [.. Mandatory, "INITIAL_CAP", "BLOCK_SIZE"];
     private static readonly string[] OfHnsw = [.. OfFlat, "M", "EF_CONSTRUCTION", "EF_RUNTIME", "EPSILON"];
 
-    /// <summary>Reads the field.</summary>
+    /// <summary>Parses the algorithm and options of a VECTOR field.</summary>
     public static VectorField Read(ArgumentCursor cursor, int number, string identifier, string name)
     {
         string algorithm = cursor.AcceptAny("FLAT", "HNSW") ?? throw Unknown(cursor, "vector similarity algorithm", "SVS-VAMANA");

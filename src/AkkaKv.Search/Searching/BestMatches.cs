@@ -7,10 +7,10 @@ namespace AkkaKv.Search.Searching;
 /// <summary>A match whose fields are not loaded yet, with the version that its document had then.</summary>
 internal readonly record struct SearchCandidate(ResultRow Row, Match Match, uint Version);
 
-/// <summary>Keeps the first <paramref name="capacity"/> matches of an order, in a heap that has the last of them on top.</summary>
+/// <summary>Keeps the best <paramref name="capacity"/> matches in result order, in a heap with the worst on top.</summary>
 internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.Share memory)
 {
-    // A row and its entry in the heap, without the key and the text to sort by.
+    // The memory of a row and its heap entry, excluding the key and the sort text.
     private const int RowOverheadBytes = 200;
 
     private readonly PriorityQueue<(Match Match, uint Version), ResultRow> _heap =
@@ -37,7 +37,7 @@ internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.S
         _heap.Enqueue((match, version), ResultRow.CopyOf(rank));
     }
 
-    /// <summary>Moves all but the first <paramref name="skipped"/> to <paramref name="target"/>, from which they are then popped in their order.</summary>
+    /// <summary>Moves the kept matches, except the first <paramref name="skipped"/>, to <paramref name="target"/>, from which they pop in result order.</summary>
     public IEnumerable<WorkStep> MoveTo(Stack<SearchCandidate> target, int skipped, StepMeter meter)
     {
         while (_heap.Count > skipped && _heap.TryDequeue(out (Match Match, uint Version) found, out ResultRow? row))

@@ -15,7 +15,7 @@ internal sealed class PageSearch
     /// <summary>Candidates that are kept beyond the end of the page.</summary>
     public const int Spares = 16;
 
-    /// <summary>After this many searches a page is returned although it is short.</summary>
+    /// <summary>The maximum number of searches for one result page; after that, a short page is returned.</summary>
     public const int AttemptsMax = 3;
 
     private const int StepMicroseconds = 100;
@@ -38,7 +38,7 @@ internal sealed class PageSearch
     /// <summary>The number of all matches.</summary>
     public long Total { get; private set; }
 
-    /// <summary>The page, in its order.</summary>
+    /// <summary>The rows of the requested page, in result order.</summary>
     public List<ResultRow> Rows { get; } = [];
 
     public IEnumerable<WorkStep> Run(int offset, int count)
@@ -131,7 +131,7 @@ internal sealed class PageSearch
                 Total--;
             }
 
-            // How long the second match took is not known, so it ends the step.
+            // The cost of rechecking a changed document is unknown, so a recheck ends the step.
             if (_meter.EndsStep() || isChanged)
             {
                 yield return default;

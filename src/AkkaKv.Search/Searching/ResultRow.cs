@@ -9,7 +9,7 @@ internal readonly ref struct ResultSortKey
 
     public required double Score { get; init; }
 
-    /// <summary>The distance of KNN; 0 without that clause.</summary>
+    /// <summary>The document's KNN distance; 0 without a KNN clause.</summary>
     public required double Nearness { get; init; }
 
     /// <summary>The kind of the value of SORTBY: missing, a number or a text.</summary>
@@ -20,7 +20,7 @@ internal readonly ref struct ResultSortKey
     public ReadOnlySpan<byte> Text { get; init; }
 }
 
-/// <summary>One document of a result.</summary>
+/// <summary>One document of an FT.SEARCH result.</summary>
 internal sealed class ResultRow
 {
     // The overhead of a row beyond its key, sort value and fields, in a reply or a part.
@@ -43,7 +43,7 @@ internal sealed class ResultRow
     /// <summary>The reply to WITHSORTKEYS; empty for a null.</summary>
     public ReadOnlyMemory<byte> SortKey { get; set; }
 
-    /// <summary>The fields, as <see cref="RowLoader"/> packs them.</summary>
+    /// <summary>The row's returned fields, as <see cref="RowLoader"/> packs them.</summary>
     public ReadOnlyMemory<byte> Content { get; set; }
 
     public ResultSortKey Rank => new() { Key = Key.Span, Score = Score, Nearness = Nearness, Kind = Kind, Number = Number, Text = Text.Span };

@@ -16,7 +16,7 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
     private readonly List<(byte[] Name, byte[]? Value)> _fields = [];
     private readonly ArrayBufferWriter<byte> _packed = new();
 
-    /// <summary>Valid until the next step. Distances, numbers and SORTABLE fields come from the index, any other field from the key.</summary>
+    /// <summary>Reads a match's sort values, which are valid until the next step. Distances, numbers and SORTABLE fields come from the index, other fields from the key.</summary>
     public ResultSortKey RankOf(Match match)
     {
         var rank = new ResultSortKey
@@ -140,7 +140,7 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
         return _packed.WrittenSpan.ToArray();
     }
 
-    /// <summary>A number follows <c>#</c> with 17 digits, a text follows <c>$</c>.</summary>
+    /// <summary>Formats a row's sort key for WITHSORTKEYS: <c>#</c> and a number with 17 digits, or <c>$</c> and a text.</summary>
     private byte[] SortKeyOf(ResultRow row)
     {
         if (row.Kind == FieldValueKind.Text)
@@ -148,7 +148,7 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
             return [(byte)'$', .. row.Text.Span];
         }
 
-        // Without SORTABLE, Redis takes the key from the returned fields, where a whole hash has its numbers as text.
+        // Without SORTABLE, Redis takes the sort key from the returned fields, in which a whole hash has its numbers as text.
         if (plan is { WithContent: true, ReturnsDocument: true, Definition.On: DocumentType.Hash, SortBy.Source: { Field.IsSortable: false } source }
             && IndexOfField(source.Identifier, _fields.Count) is >= 0 and int position && source.Field.Name == source.Field.Identifier)
         {

@@ -12,10 +12,10 @@ internal sealed class SearchFilters(IndexDefinition definition)
     private readonly List<QueryNode> _conditions = [];
     private KeysNode? _keys;
 
-    // Dialect 1 lets these mistakes pass, and DIALECT may come last.
+    // A filter error that is reported only from dialect 2 on. It is deferred, because DIALECT may come last.
     private string? _errorOfDialect2;
 
-    /// <summary>Reads <c>field min max</c>.</summary>
+    /// <summary>Parses FILTER's arguments: <c>field min max</c>.</summary>
     public void ReadRange(ArgumentCursor cursor)
     {
         string name = TakeField(cursor, "FILTER", values: 2);
@@ -27,7 +27,7 @@ internal sealed class SearchFilters(IndexDefinition definition)
             : Mistake(field is null ? $"Unknown Field '{name}'" : $"Field is not a numeric field, field: {name}"));
     }
 
-    /// <summary>Reads <c>field longitude latitude radius unit</c>.</summary>
+    /// <summary>Parses GEOFILTER's arguments: <c>field longitude latitude radius unit</c>.</summary>
     public void ReadCircle(ArgumentCursor cursor)
     {
         string name = TakeField(cursor, "GEOFILTER", values: 4);
@@ -41,7 +41,7 @@ internal sealed class SearchFilters(IndexDefinition definition)
             : Mistake($"{(field is null ? "Unknown Field" : "Field is not a geo field")}, field: {name}"));
     }
 
-    /// <summary>Reads a count and that many keys.</summary>
+    /// <summary>Parses the arguments of INKEYS: a count and that many keys.</summary>
     public void ReadKeys(ArgumentCursor cursor)
     {
         byte[][] keys = new byte[cursor.ReadCount("INKEYS", SearchLimits.KeysMax)][];

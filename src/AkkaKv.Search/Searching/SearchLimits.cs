@@ -3,25 +3,25 @@ namespace AkkaKv.Search.Searching;
 /// <summary>The limits of FT.SEARCH.</summary>
 internal static class SearchLimits
 {
-    /// <summary>The offset and the count of LIMIT, each. It is the default of Redis 8.</summary>
+    /// <summary>The maximum for each of LIMIT's offset and count, as in Redis 8 by default.</summary>
     public const int ResultsMax = 1_000_000;
 
-    /// <summary>The bytes of the keys, sort values and fields in one reply, or in one shard's part of it.</summary>
+    /// <summary>The maximum bytes of keys, sort values and fields in one reply, or in one shard's partial result.</summary>
     public const int ResultBytesMax = 256 * 1024 * 1024;
 
-    /// <summary>The arguments of RETURN.</summary>
+    /// <summary>The maximum number of RETURN's arguments.</summary>
     public const int ReturnedArgumentsMax = 4096;
 
     /// <summary>The maximum bytes of RETURN's arguments. All paths are compiled in one step.</summary>
     public const int ReturnedBytesMax = 256 * 1024;
 
-    /// <summary>The keys after INKEYS.</summary>
+    /// <summary>The maximum number of keys after INKEYS.</summary>
     public const int KeysMax = 100_000;
 
     /// <summary>The maximum bytes of the keys after INKEYS.</summary>
     public const int KeyBytesMax = 8 * 1024 * 1024;
 
-    /// <summary>FILTER and GEOFILTER clauses together.</summary>
+    /// <summary>The maximum number of FILTER and GEOFILTER clauses together.</summary>
     public const int FiltersMax = 1024;
 
     public static void CheckResultBytes(long bytes)

@@ -50,7 +50,7 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
             throw new SearchException($"Property `{_sortName}` not loaded nor in schema");
         }
 
-        // The nearest of all documents have no relevance to be ordered by.
+        // A KNN search without a filter has no relevance score to sort by.
         bool isByScore = _sortName is null && query is not { Filter: AllNode, Nearest: not null };
         return new SearchPlan
         {
@@ -188,9 +188,7 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
         }
     }
 
-    /// <summary>
-    /// As in Redis, distances come first, then the field that is sorted by, and then the others in the order of RETURN. The first of one name counts.
-    /// </summary>
+    /// <summary>Builds the reply's columns. As in Redis, distances come first, then the SORTBY field, then the others in RETURN's order. Of duplicate names, the first counts.</summary>
     private ResultColumn[] ColumnsOf(List<string> distances)
     {
         List<string> leading = _sortName is null ? distances : [.. distances, _sortName];

@@ -6,8 +6,8 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Searching;
 
 /// <summary>A value of a result under its name: a field of the document, or one of the query's distances.</summary>
-/// <param name="Name">What the reply calls it.</param>
-/// <param name="Source">Where a document has it; null for a distance.</param>
+/// <param name="Name">The column's name in the reply.</param>
+/// <param name="Source">The document field or path that holds the value; null for a distance.</param>
 /// <param name="Distance">The position in <see cref="Match.Distances"/>; -1 for a field.</param>
 internal sealed record ResultColumn(byte[] Name, FieldSource? Source, int Distance = -1);
 
@@ -18,17 +18,17 @@ internal sealed record SearchPlan
 
     public required Query Query { get; init; }
 
-    /// <summary><see cref="Scorer.None"/> if the reply does not depend on scores.</summary>
+    /// <summary>The scoring function; <see cref="Scorer.None"/> if the reply does not depend on scores.</summary>
     public required Scorer Scorer { get; init; }
 
     public required long? TimeoutMs { get; init; }
 
     public required int Offset { get; init; }
 
-    /// <summary>The rows of the page; 0 if only the total is wanted.</summary>
+    /// <summary>The number of rows in the requested page; 0 if only the total is wanted.</summary>
     public required int Count { get; init; }
 
-    /// <summary>SORTBY; null to sort by score.</summary>
+    /// <summary>The column named by SORTBY; null to sort by score.</summary>
     public required ResultColumn? SortBy { get; init; }
 
     public required bool IsDescending { get; init; }
@@ -37,7 +37,7 @@ internal sealed record SearchPlan
 
     public required bool WithSortKeys { get; init; }
 
-    /// <summary>False for NOCONTENT and RETURN 0.</summary>
+    /// <summary>Whether the reply includes the documents' fields; false for NOCONTENT and RETURN 0.</summary>
     public required bool WithContent { get; init; }
 
     /// <summary>The values that a row starts with, in the order of the reply.</summary>

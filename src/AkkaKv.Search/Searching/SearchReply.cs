@@ -95,7 +95,7 @@ internal static class SearchReply
         }
     }
 
-    /// <summary>Returns the bytes of the field.</summary>
+    /// <summary>Writes one returned field to the reply, and returns its size in bytes.</summary>
     private static long WriteField(ReplyWriter reply, ShardPartReader content)
     {
         ReadOnlySpan<byte> name = content.ReadBytes().Span;

@@ -8,7 +8,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>FT.SEARCH.</summary>
+/// <summary>A parsed FT.SEARCH request.</summary>
 public sealed class SearchRequest : IQueryRequest
 {
     private readonly SearchPlan _plan;

@@ -4,10 +4,10 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>The part that a shard answers to FT.SEARCH, and the merge of all parts. A part has the shard's total and its best rows with their fields.</summary>
+/// <summary>Writes and merges the shards' partial results for FT.SEARCH. Each has the shard's total and its best rows with their fields.</summary>
 internal static class SearchShardParts
 {
-    // Changes with the layout, so that servers of different versions refuse each other's parts.
+    // The format version of partial results, so that servers with different formats refuse each other's results.
     private const int Layout = 1;
     private const int RowUnits = 8;
 

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Search.Text;
 
-/// <summary>Lower case by Unicode's rules. Bytes that are not valid UTF-8 stay as they are.</summary>
+/// <summary>Converts text to lower case by Unicode's rules. Bytes that are not valid UTF-8 stay as they are.</summary>
 internal static class CaseFolding
 {
     private const int CharacterLengthMax = 4;
@@ -14,7 +14,7 @@ internal static class CaseFolding
     /// <summary>A size that holds any text of <paramref name="length"/> bytes in lower case. A few letters grow from two bytes to three.</summary>
     public static int LengthMax(int length) => length + (length / 2);
 
-    /// <summary>Writes as many whole characters of <paramref name="text"/> as fit, and returns the length written.</summary>
+    /// <summary>Converts as many whole characters of <paramref name="text"/> to lower case as fit the destination, and returns the length written.</summary>
     public static int ToLower(ReadOnlySpan<byte> text, Span<byte> destination)
     {
         OperationStatus status = Ascii.ToLower(text[..Math.Min(text.Length, destination.Length)], destination, out int length);

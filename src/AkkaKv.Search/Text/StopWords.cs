@@ -28,7 +28,7 @@ internal sealed class StopWords
     public static StopWords Of(IndexDefinition index) =>
         index.StopWords is { } words ? OfLists.GetValue(words, static list => new StopWords(list)) : Default;
 
-    /// <summary>Whether <paramref name="word"/>, which is in lower case, is one of them.</summary>
+    /// <summary>Whether the lower-case <paramref name="word"/> is a stop word.</summary>
     public bool Contains(ReadOnlySpan<byte> word)
     {
         int low = 0;

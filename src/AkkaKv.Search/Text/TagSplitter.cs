@@ -4,8 +4,8 @@ namespace AkkaKv.Search.Text;
 
 /// <summary>Splits a value into the tags that are indexed: trimmed, and in lower case unless the field is case-sensitive.</summary>
 /// <remarks>As in Redis, the value of a field without a separator is not trimmed. Empty tags count only with INDEXEMPTY. A tag may occur twice.</remarks>
-/// <param name="value">The value.</param>
-/// <param name="field">Its field.</param>
+/// <param name="value">The field value to split into tags.</param>
+/// <param name="field">The TAG field that the value belongs to.</param>
 /// <param name="buffer">At least <see cref="TagLengthMax"/> bytes, which hold the current tag.</param>
 internal ref struct TagSplitter(ReadOnlySpan<byte> value, TagField field, Span<byte> buffer)
 {
@@ -16,7 +16,7 @@ internal ref struct TagSplitter(ReadOnlySpan<byte> value, TagField field, Span<b
     private ReadOnlySpan<byte> _rest = value;
     private bool _isAtEnd;
 
-    /// <summary>The tag. It is valid until the next call of <see cref="MoveNext"/>.</summary>
+    /// <summary>The current tag, valid until the next call of <see cref="MoveNext"/>.</summary>
     public ReadOnlySpan<byte> Current { get; private set; }
 
     /// <summary>The form in which one tag is indexed. It lies in <paramref name="tag"/> or in <paramref name="buffer"/>.</summary>
@@ -24,7 +24,7 @@ internal ref struct TagSplitter(ReadOnlySpan<byte> value, TagField field, Span<b
         ? tag[..Math.Min(tag.Length, TagLengthMax)]
         : buffer[..CaseFolding.ToLower(tag, buffer[..TagLengthMax])];
 
-    /// <summary>For <c>foreach</c>.</summary>
+    /// <summary>Returns the splitter as its own enumerator, for <c>foreach</c>.</summary>
     public readonly TagSplitter GetEnumerator() => this;
 
     /// <summary>Reads the next tag.</summary>

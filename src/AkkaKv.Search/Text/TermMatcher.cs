@@ -16,7 +16,7 @@ internal static class TermMatcher
         _ => !term.IsEmpty && IsWithinEdits(pattern.Text, term, pattern.EditsMax),
     };
 
-    // Only the last star is ever tried again, so the time is at most the product of the two lengths.
+    // Matches a wildcard pattern. It backtracks only to the last star, so the time is at most the product of the two lengths.
     private static bool MatchesWildcard(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> term)
     {
         (int inPattern, int inTerm) = (0, 0);

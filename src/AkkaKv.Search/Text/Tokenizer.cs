@@ -7,7 +7,7 @@ namespace AkkaKv.Search.Text;
 /// White space and ASCII punctuation other than the underscore separate words, unless a backslash precedes them. Other control characters are dropped.
 /// Redis drops line breaks too, which joins the last word of a line to the first of the next, so that neither can be found.
 /// </remarks>
-/// <param name="text">The text. It need not be valid UTF-8.</param>
+/// <param name="text">The text to split into words, which need not be valid UTF-8.</param>
 /// <param name="buffer">At least <see cref="WordLengthMax"/> bytes, which hold the current word.</param>
 internal ref struct Tokenizer(ReadOnlySpan<byte> text, Span<byte> buffer)
 {
@@ -21,13 +21,13 @@ internal ref struct Tokenizer(ReadOnlySpan<byte> text, Span<byte> buffer)
     private int _position;
     private int _length;
 
-    /// <summary>The word; never empty. It is valid until the next call of <see cref="MoveNext"/>.</summary>
+    /// <summary>The current word, which is never empty and is valid until the next call of <see cref="MoveNext"/>.</summary>
     public readonly ReadOnlySpan<byte> Current => _word[.._length];
 
     /// <summary>How many bytes have been read. A tokenizer over the rest of the text gives the remaining words.</summary>
     public readonly int Position => _position;
 
-    /// <summary>For <c>foreach</c>.</summary>
+    /// <summary>Returns the tokenizer as its own enumerator, for <c>foreach</c>.</summary>
     public readonly Tokenizer GetEnumerator() => this;
 
     /// <summary>Reads the next word.</summary>

@@ -9,7 +9,7 @@ namespace AkkaKv.Search.Vectors;
 /// </summary>
 internal sealed unsafe class GraphMaintenance
 {
-    // More candidates give no better links, and are sorted in one step.
+    // The maximum number of link candidates. More would give no better links, and they are sorted in one step.
     private const int EfMax = 4096;
 
     private readonly GraphRoot* _graph;
@@ -20,14 +20,14 @@ internal sealed unsafe class GraphMaintenance
     private readonly int[] _orphans = new int[GraphRoot.LinksMax];
     private readonly long[] _candidates;
 
-    // One endless iterator for all nodes, so that none of them allocates.
+    // One endless iterator that serves all graph nodes, so that inserting or removing a node allocates nothing.
     private readonly IEnumerator<WorkStep> _work;
     private bool _isRemoval;
     private int _budget;
     private int _layer;
     private int _orphanCount;
 
-    // The node that gets links, and how far it has come among its candidates.
+    // The graph node that is currently getting links.
     private GraphNode* _subject;
     private int _candidateCount;
     private int _triedCount;
@@ -52,7 +52,7 @@ internal sealed unsafe class GraphMaintenance
     /// <summary>The highest layer in which the node has, or can get, links.</summary>
     private int TopLayer => _graph->Entry == null ? -1 : _isRemoval ? Node->Level : Math.Min(Node->Level, _graph->Entry->Level);
 
-    /// <summary>The graph must have room for the node.</summary>
+    /// <summary>Begins inserting a node into the graph, which must have room for it.</summary>
     public void BeginInsertion(GraphNode* node)
     {
         _editor.Number(node);
@@ -67,7 +67,7 @@ internal sealed unsafe class GraphMaintenance
         _isRemoval = true;
     }
 
-    /// <summary>Works on the node until it is done or the budget of comparisons is used up.</summary>
+    /// <summary>Continues the current node's insertion or removal until it is done or the budget of comparisons is used up.</summary>
     public void Advance(ref int budget)
     {
         _budget = budget - 1;
@@ -180,7 +180,7 @@ internal sealed unsafe class GraphMaintenance
         return true;
     }
 
-    /// <summary>True when the subject has its candidates.</summary>
+    /// <summary>Continues the search for a graph node's link candidates. Returns true when the search is complete.</summary>
     private bool Search()
     {
         if (!_walk.Advance(_graph, _subject, default(Ids), ref _budget))
@@ -198,7 +198,7 @@ internal sealed unsafe class GraphMaintenance
         return true;
     }
 
-    /// <summary>True when the subject has its links.</summary>
+    /// <summary>Continues linking one node into the graph. Returns true when the node has its links.</summary>
     private bool Link()
     {
         for (; _triedCount < _candidateCount; _triedCount++)

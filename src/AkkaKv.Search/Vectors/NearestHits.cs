@@ -1,9 +1,9 @@
 namespace AkkaKv.Search.Vectors;
 
 /// <summary>Keeps the nearest of the hits that it is offered: a binary heap with the farthest on top.</summary>
-/// <param name="countMax">How many to keep.</param>
-/// <param name="expected">How many there are at most, unless documents are added. Growing a large heap would be a long step.</param>
-/// <param name="tieOrder">See <see cref="NearestRequest.TieOrder"/>.</param>
+/// <param name="countMax">The maximum number of nearest hits to keep.</param>
+/// <param name="expected">The most hits to expect unless documents are added. The heap is preallocated, because growing a large one would be a long step.</param>
+/// <param name="tieOrder">Orders documents at equal distance; see <see cref="NearestRequest.TieOrder"/>.</param>
 internal sealed class NearestHits(int countMax, int expected, Comparison<int> tieOrder)
 {
     private VectorHit[] _hits = GC.AllocateUninitializedArray<VectorHit>(Math.Clamp(expected, 1, countMax));
@@ -12,10 +12,10 @@ internal sealed class NearestHits(int countMax, int expected, Comparison<int> ti
 
     public bool IsFull => Count == countMax;
 
-    /// <summary>A hit beyond this distance is not kept.</summary>
+    /// <summary>The distance beyond which a hit is not kept.</summary>
     public double DistanceMax => IsFull ? _hits[0].Distance : double.PositiveInfinity;
 
-    /// <summary>In no order; once <see cref="SortOne"/> has taken all, the nearest first.</summary>
+    /// <summary>The hit at a position. Hits are unordered until <see cref="SortOne"/> has processed all, and then nearest first.</summary>
     public VectorHit this[int position] => _hits[position];
 
     public void Offer(VectorHit hit)

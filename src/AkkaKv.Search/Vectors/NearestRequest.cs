@@ -4,10 +4,10 @@ namespace AkkaKv.Search.Vectors;
 internal readonly record struct VectorHit(int Document, double Distance);
 
 /// <summary>The parameters of a KNN search.</summary>
-/// <param name="Count">k.</param>
+/// <param name="Count">The number of nearest documents wanted (k).</param>
 /// <param name="TieOrder">Orders documents of the same distance. It is also asked about documents that were removed during the search.</param>
-/// <param name="EfRuntime">Replaces the field's value.</param>
-/// <param name="IsExact">The graph is not used.</param>
+/// <param name="EfRuntime">The query's EF_RUNTIME, which overrides the field's setting.</param>
+/// <param name="IsExact">Whether the search compares vectors exhaustively instead of using the graph.</param>
 internal sealed record NearestRequest(int Count, Comparison<int> TieOrder, int? EfRuntime = null, bool IsExact = false)
 {
     /// <summary>

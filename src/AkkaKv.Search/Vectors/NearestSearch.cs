@@ -116,7 +116,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
             }
         }
 
-        // Most filters only hide expired and foreign keys. So the first walk asks about no node, and counts if the filter accepts what it has found.
+        // Most filters only hide expired and foreign keys. So the first graph walk is unfiltered, and its result is used if the filter accepts the nodes found.
         (_filtersWalk, _hasRefused) = (false, false);
         foreach (var step in Walk(ef))
         {
@@ -157,7 +157,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
 
         for (var position = 0; position < walk.FoundCount; position++)
         {
-            // The distance is computed anew: that of the graph has 32 bits, and the vector may have changed.
+            // Recompute the distance: the graph's has only 32 bits, and the vector may have changed.
             var found = walk.FoundAt(position);
             if (GraphCandidate.DistanceOf(found) <= (float)_hits.DistanceMax)
             {
@@ -171,7 +171,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         }
     }
 
-    /// <summary>Drops the hits that are gone, and those that have moved beyond documents that were left out.</summary>
+    /// <summary>Drops the hits whose documents were removed, or whose vectors are now farther away than documents that were left out.</summary>
     private IEnumerable<WorkStep> KeepCurrentHits()
     {
         var old = _hits;

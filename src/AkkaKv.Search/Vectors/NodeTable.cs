@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>Nodes by a number. It has pages only where there are nodes, so it never copies or clears much at once.</summary>
+/// <summary>Maps numbers to graph nodes. It allocates pages only where there are nodes, so it never copies or clears much at once.</summary>
 internal sealed unsafe class NodeTable(NativeHeap heap)
 {
     private const int PageBits = 8;
@@ -13,7 +13,7 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
     private int _pageCount;
     private byte _pagesSizeClass;
 
-    /// <summary>How many numbers have a node.</summary>
+    /// <summary>The number of graph nodes in the table.</summary>
     public int Count { get; private set; }
 
     /// <summary>The node with a number, or null.</summary>
@@ -22,7 +22,7 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
             ? _pages[number >> PageBits].Slots[number & (PageSlots - 1)]
             : null;
 
-    /// <summary>Takes the memory for a number, so that <see cref="Put"/> cannot fail until a number is cleared.</summary>
+    /// <summary>Allocates the table entry for a number, so that <see cref="Put"/> cannot fail until an entry is cleared.</summary>
     public void Reserve(int number)
     {
         if (number >> PageBits >= _pageCount)
@@ -40,7 +40,7 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
         new Span<nint>(page->Slots, PageSlots).Clear();
     }
 
-    /// <summary>Sets a number that is reserved or has a node.</summary>
+    /// <summary>Stores a node under a number whose entry is reserved or occupied.</summary>
     public void Put(int number, GraphNode* node)
     {
         var page = _pages + (number >> PageBits);
@@ -54,7 +54,7 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
         *slot = node;
     }
 
-    /// <summary>Takes the node from a number that has one.</summary>
+    /// <summary>Removes the node stored under a number, which must have one.</summary>
     public void Clear(int number)
     {
         var page = _pages + (number >> PageBits);
@@ -69,7 +69,7 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
         page->Slots = null;
     }
 
-    /// <summary>Takes a node out of a table without gaps whose nodes have their numbers as ids. The last one takes its place.</summary>
+    /// <summary>Removes a node from a gapless table whose nodes have their numbers as ids, and moves the last node into the gap.</summary>
     public void FillGapOf(GraphNode* node)
     {
         var last = this[Count - 1];

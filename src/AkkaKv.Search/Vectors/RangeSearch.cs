@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Vectors;
 /// <summary>One search for the documents within a distance. It hands on each hit as soon as it has found it.</summary>
 internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bool>? filter, Func<VectorHit, bool> accept) : INodeLabels
 {
-    // How many nodes beyond the range the walk follows. They lead it into the range, and around gaps in it.
+    // How many nodes outside the radius the graph walk follows, to find its way into the range and around gaps.
     private const int Ef = 64;
 
     private readonly VectorIndex _index = query.Index;

@@ -11,7 +11,7 @@ internal sealed class SearchMemory : IDisposable
 
     public GraphWalk Walk => field ??= new GraphWalk();
 
-    /// <summary>The documents that the search has dealt with.</summary>
+    /// <summary>The documents that the vector search has already processed.</summary>
     public IdSet Seen { get; } = new();
 
     public static SearchMemory Take(VectorIndex index)

@@ -5,7 +5,7 @@ internal struct StepBudget(VectorIndex index)
 {
     private const int UnitsPerStep = 16_384;
 
-    /// <summary>A call of the caller's filter, order or receiver.</summary>
+    /// <summary>The work units charged for one call of a filter, comparison or result callback.</summary>
     private const int UnitsPerCall = 16;
 
     private readonly int _unitsPerComparison = UnitsPerStep / index.ComparisonsPerStep;
@@ -15,7 +15,7 @@ internal struct StepBudget(VectorIndex index)
 
     public void CountComparison() => _spent += _unitsPerComparison;
 
-    /// <summary>Counts a turn of a loop. If it returns true, the next step has begun.</summary>
+    /// <summary>Counts one loop iteration. Returns true if the step's budget is spent, and then starts a new budget.</summary>
     public bool IsSpent()
     {
         if (++_spent < UnitsPerStep)

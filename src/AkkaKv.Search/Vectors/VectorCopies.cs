@@ -3,19 +3,16 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>
-/// Further copies of vectors that the graph has many times, such as placeholders for missing embeddings. In the graph they would share the links of their
-/// neighbourhood, and a walk that reaches one copy would not find the ways on. A search compares its query with one copy of each group.
-/// </summary>
+/// <summary>Keeps frequently duplicated vectors, such as placeholders for missing embeddings, in groups outside the graph. In the graph the duplicates would use up their neighbourhood's links and trap a walk. A search compares its query with one copy per group.</summary>
 internal sealed unsafe class VectorCopies(NativeHeap heap)
 {
-    /// <summary>A vector gets a group when its insertion finds so many copies in the graph.</summary>
+    /// <summary>The number of identical vectors in the graph at which further copies go into a separate group.</summary>
     public const int LinkedMax = 4;
 
-    // Each group costs every search a comparison.
+    // The maximum number of duplicate-vector groups, each of which costs every search one comparison.
     private const int GroupsMax = 64;
 
-    // A node has its position in its group as its id. Groups keep their places.
+    // The groups of identical vectors. A node's id is its position in its group, and a group's index never changes.
     private readonly List<(byte[] Vector, NodeTable Nodes)> _groups = [];
 
     public int Count { get; private set; }
@@ -40,7 +37,7 @@ internal sealed unsafe class VectorCopies(NativeHeap heap)
         }
     }
 
-    /// <summary>Takes a node if its vector has a group, and gives it another id. If memory runs out, nothing changes.</summary>
+    /// <summary>Adds a node to its vector's duplicate group, if there is one, and gives the node a new id. If memory runs out, nothing changes.</summary>
     public bool TryAdd(GraphNode* node, ReadOnlySpan<byte> vector)
     {
         foreach (var (common, nodes) in _groups)
@@ -60,7 +57,7 @@ internal sealed unsafe class VectorCopies(NativeHeap heap)
         return false;
     }
 
-    /// <summary>False if the node is in no group.</summary>
+    /// <summary>Removes a node from its duplicate group. Returns false if the node is in no group.</summary>
     public bool TryRemove(GraphNode* node)
     {
         foreach (var (_, nodes) in _groups)

@@ -33,7 +33,7 @@ internal sealed unsafe class VectorIndex
         Copies = new VectorCopies(heap);
         Graph = (GraphRoot*)heap.Allocate(sizeof(GraphRoot), out _);
 
-        // With fewer links a graph falls apart.
+        // M is at least 4, because with fewer links a graph becomes disconnected.
         *Graph = new GraphRoot { Format = VectorBytes.FormatOf(field), M = HasGraph ? Math.Max(field.M, 4) : 0 };
         ComparisonsPerStep = GraphWalk.ComparisonsPerStep(Graph->Format);
     }
@@ -49,7 +49,7 @@ internal sealed unsafe class VectorIndex
     /// <summary>How many nodes the graph has, with those that wait for their removal.</summary>
     public int GraphCount => Graph->Count;
 
-    /// <summary>No document with a vector has this id or a higher one.</summary>
+    /// <summary>An exclusive upper bound on the ids of documents that have a vector.</summary>
     public int DocumentLimit { get; private set; }
 
     /// <summary>Counts the changes of vectors, so that a search can tell whether there was one since it began.</summary>
@@ -59,7 +59,7 @@ internal sealed unsafe class VectorIndex
 
     public GraphRoot* Graph { get; }
 
-    /// <summary>Vectors come here from the backlog in the place of the graph, so a search reads the backlog first.</summary>
+    /// <summary>The groups of duplicate vectors. Vectors move from the backlog to these groups instead of the graph, so a search reads the backlog first.</summary>
     public VectorCopies Copies { get; }
 
     /// <summary>The working memory of the last search, for the next one.</summary>
@@ -71,12 +71,12 @@ internal sealed unsafe class VectorIndex
 
     private int LinkingDocument => _maintenance is { IsBusy: true } ? DocumentOf(_maintenance.Node) : -1;
 
-    /// <summary>Negative for a node that waits for its removal.</summary>
+    /// <summary>The document id of a graph node; negative for a node that waits for its removal.</summary>
     public static int DocumentOf(GraphNode* node) => (int)Math.Max((long)node->Owner, -1);
 
     public bool Contains(int document) => _byDocument[document] != null;
 
-    /// <summary>Null if the document has no vector.</summary>
+    /// <summary>The node that holds a document's vector; null if the document has no vector.</summary>
     public GraphNode* NodeOf(int document) => _byDocument[document];
 
     /// <summary>
@@ -187,7 +187,7 @@ internal sealed unsafe class VectorIndex
 
     public bool SuitsGraph(NearestRequest request) => !request.IsExact && SuitsGraph(EfOf(request));
 
-    /// <summary>A small graph, or one that lacks most vectors, saves too little to give up exact results for.</summary>
+    /// <summary>Whether a search should use the graph. A small graph, or one that lacks most vectors, saves too little to give up exact results.</summary>
     public bool SuitsGraph(int ef)
     {
         const int nodesMin = 1000;
@@ -198,7 +198,7 @@ internal sealed unsafe class VectorIndex
 
     public int EfOf(NearestRequest request) => Math.Max(request.Count, request.EfRuntime ?? Field.EfRuntime);
 
-    // The finalizer of SplitMix64.
+    // Hashes a document id with the finalizer of SplitMix64.
     private static ulong Mix(int document)
     {
         var hash = ((ulong)document + 1) * 0x9E3779B97F4A7C15;

@@ -9,11 +9,11 @@ namespace AkkaKv.Search.Vectors;
 /// </summary>
 internal sealed unsafe class VectorQuery
 {
-    // The query in the form of a node.
+    // The query vector, laid out as a graph node.
     private readonly byte[] _node;
 
-    /// <param name="index">The index.</param>
-    /// <param name="vector">Of <see cref="Schema.VectorField.VectorBytes"/>.</param>
+    /// <param name="index">The vector index to search.</param>
+    /// <param name="vector">The query vector, <see cref="Schema.VectorField.VectorBytes"/> long.</param>
     public VectorQuery(VectorIndex index, ReadOnlySpan<byte> vector)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(vector.Length, index.Field.VectorBytes);
@@ -24,7 +24,7 @@ internal sealed unsafe class VectorQuery
 
     public VectorIndex Index { get; }
 
-    /// <summary>The distance as Redis reports it, but infinite where that is not a finite number. NaN if the document has no vector.</summary>
+    /// <summary>A document's distance from the query as Redis reports it, but infinite if that is not a finite number. NaN if the document has no vector.</summary>
     public double DistanceTo(int document)
     {
         var node = Index.NodeOf(document);

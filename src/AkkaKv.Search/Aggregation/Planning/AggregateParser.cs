@@ -23,13 +23,13 @@ internal sealed class AggregateParser(int defaultDialect)
 
     public List<PipelineClause> Clauses { get; } = [];
 
-    /// <summary>ADDSCORES.</summary>
+    /// <summary>Whether the request has ADDSCORES.</summary>
     public bool AddsScores { get; private set; }
 
-    /// <summary>WITHCOUNT.</summary>
+    /// <summary>Whether the request has WITHCOUNT.</summary>
     public bool WithCount { get; private set; }
 
-    /// <summary>WITHCURSOR.</summary>
+    /// <summary>The batch size and idle limit of WITHCURSOR; null without that option.</summary>
     public (int BatchSize, int IdleMaxMs)? Cursor { get; private set; }
 
     public void Read(in Arguments arguments)

@@ -9,47 +9,44 @@ namespace AkkaKv.Search.Aggregation.Planning;
 /// The processing plan of FT.AGGREGATE. A row is an array of values with a column for each property. Rows pass through the steps of a stage one by one, and are
 /// collected at its end. Only the first stage reads documents, so it is the one that runs at each shard.
 /// </summary>
-/// <param name="Stages">The last one ends by sorting.</param>
+/// <param name="Stages">The pipeline's stages, of which the last ends with a sort.</param>
 /// <param name="LateLoads">The fields that the first stage loads only for the rows that it keeps.</param>
 /// <param name="Outputs">The properties in the reply.</param>
-/// <param name="Distances">The number of distances, which follow the key's column.</param>
-/// <param name="HasScore">Whether the score follows the distances.</param>
+/// <param name="Distances">The number of vector distance columns, which follow the key's column.</param>
+/// <param name="HasScore">Whether a score column follows the distance columns.</param>
 internal sealed record Pipeline(PipelineStage[] Stages, LoadStep[] LateLoads, PipelineOutput[] Outputs, int Distances, bool HasScore)
 {
-    /// <summary>
-    /// With <see cref="KeyColumn"/> it gives all rows a total order, whichever shard or index found them first. It holds the KNN distance, the row's position
-    /// after an earlier stage's sort, or zero.
-    /// </summary>
+    /// <summary>The column with a row's KNN distance, its position after an earlier stage's sort, or zero. With <see cref="KeyColumn"/> it gives all rows a total order, whichever shard or index found them first.</summary>
     public const int RankColumn = 0;
 
-    /// <summary>The document's key, or the encoded values of a group.</summary>
+    /// <summary>The column with the document's key, or with the encoded values of a group.</summary>
     public const int KeyColumn = 1;
 
-    /// <summary>The first column of other values.</summary>
+    /// <summary>The first column after the rank and key columns.</summary>
     public const int FirstColumn = 2;
 }
 
 /// <summary>A property in the reply. One without a name is the list of names and values that <c>LOAD *</c> has read.</summary>
 internal sealed record PipelineOutput(byte[]? Name, int Column);
 
-/// <summary>Steps for each row of <paramref name="Width"/> columns, and what collects the rows.</summary>
+/// <summary>A pipeline stage: the steps applied to each row of <paramref name="Width"/> columns, and the operation that collects the rows.</summary>
 internal sealed record PipelineStage(RowStep[] Steps, StageEnd End, int Width);
 
 /// <summary>An operation on one row.</summary>
 internal abstract record RowStep;
 
-/// <summary>APPLY.</summary>
+/// <summary>An APPLY step, which stores an expression's value in a column.</summary>
 internal sealed record ApplyStep(int Column, Expression Expression) : RowStep;
 
-/// <summary>FILTER.</summary>
+/// <summary>A FILTER step, which drops the rows for which an expression is false.</summary>
 internal sealed record FilterStep(Expression Expression) : RowStep;
 
-/// <summary>Reads from the document into a column.</summary>
+/// <summary>A pipeline step that loads a value from the document into a column.</summary>
 internal abstract record LoadStep(int Column) : RowStep;
 
-/// <summary>Reads one field or path.</summary>
-/// <param name="Column">Where the value goes.</param>
-/// <param name="Source">Where it is.</param>
+/// <summary>A pipeline step that loads one hash field or JSON path.</summary>
+/// <param name="Column">The column that receives the loaded value.</param>
+/// <param name="Source">The document field or path to load.</param>
 /// <param name="IsSortValue">Whether the value is that which a SORTABLE field is sorted by, as in Redis when no LOAD names the field.</param>
 internal sealed record LoadFieldStep(int Column, FieldSource Source, bool IsSortValue) : LoadStep(Column);
 
@@ -59,15 +56,15 @@ internal sealed record LoadAllStep(int Column, HashSet<string> Excluded) : LoadS
 /// <summary>The final operation of a stage, which collects its rows.</summary>
 internal abstract record StageEnd;
 
-/// <summary>SORTBY and LIMIT.</summary>
+/// <summary>Ends a pipeline stage by applying SORTBY and LIMIT.</summary>
 /// <param name="Keys">The sort keys, which take precedence over rank and key.</param>
-/// <param name="Offset">The rows that are skipped.</param>
-/// <param name="Count">The rows that are kept after those; null for all.</param>
-/// <param name="IsNearest">Whether this is KNN's choice among the nearest of all shards, outside of which no row counts as a match.</param>
+/// <param name="Offset">The number of sorted rows to skip.</param>
+/// <param name="Count">The number of rows to keep after the offset; null for all.</param>
+/// <param name="IsNearest">Whether the sort picks KNN's k nearest rows across all shards; the other rows then do not count as matches.</param>
 internal sealed record SortStageEnd(SortColumn[] Keys, int Offset, int? Count, bool IsNearest = false) : StageEnd;
 
 /// <summary>One property of SORTBY.</summary>
 internal readonly record struct SortColumn(int Column, bool IsDescending);
 
-/// <summary>GROUPBY. Its rows have the values of <paramref name="Columns"/>, and then the results of the reducers.</summary>
+/// <summary>Ends a stage with GROUPBY. Each output row has the values of <paramref name="Columns"/>, then the reducers' results.</summary>
 internal sealed record GroupStageEnd(int[] Columns, Func<QueryBudget, Reducer>[] Reducers) : StageEnd;

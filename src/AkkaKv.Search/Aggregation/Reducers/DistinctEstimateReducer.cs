@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 /// <summary>COUNT_DISTINCTISH. The more different values there are, the closer to zero their lowest hashes lie. The standard error is about 3 %.</summary>
 internal sealed class DistinctEstimateReducer(int column, QueryBudget budget) : LowestHashReducer(column, Size, budget)
 {
-    /// <summary>Below this many different values the count is exact.</summary>
+    /// <summary>The number of hashes kept per group. With fewer distinct values, the count is exact.</summary>
     public const int Size = 1024;
 
     public override Value ResultOf(int group)

@@ -95,7 +95,7 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
         return Value.Compare(first, second);
     }
 
-    /// <summary>A pair with what decides most comparisons, so that they need not fetch it: its number, or the first bytes of its text.</summary>
+    /// <summary>A group-value pair with a cached sort prefix (the number, or the text's first bytes), so that most comparisons need not fetch the value.</summary>
     private readonly record struct Sorted(int Pair, int Group, ValueKind Kind, double Lead)
     {
         public static Sorted Of(int pair, in ReducerState state)

@@ -8,7 +8,7 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 /// <summary>FIRST_VALUE. Without BY, and among ties, the first row is that with the lowest rank and key.</summary>
 internal sealed class FirstValueReducer(int column, SortColumn? by, QueryBudget budget) : Reducer(column)
 {
-    // The encoded value to sort by, rank, key and result, as they are in a state.
+    // For each group, the encoded sort value, rank, key and result of the first row so far.
     private readonly ChunkList<byte[]?> _firsts = new(budget);
     private readonly ValueWriter _encoded = new();
 

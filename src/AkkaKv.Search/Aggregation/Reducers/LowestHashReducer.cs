@@ -24,7 +24,7 @@ internal abstract class LowestHashReducer(int column, int size, QueryBudget budg
         _samples.Add([]);
     }
 
-    // An empty sample has a state too, so that a long run of them is exported in steps.
+    // Exports the samples. An empty sample also yields a state, so that a long run of empty groups is exported in steps.
     public override IEnumerable<ReducerState> Export() => Enumerable.Range(0, _samples.Count).SelectMany(group =>
         _samples[group].Select(entry => new ReducerState(group, Value.Of(entry.Hash), entry.Item)).DefaultIfEmpty(new ReducerState(group, default)));
 
@@ -55,7 +55,7 @@ internal abstract class LowestHashReducer(int column, int size, QueryBudget budg
     /// <summary>The items of a group with their hashes, from the lowest.</summary>
     protected List<(double Hash, Value Item)> SampleOf(int group) => _samples[group];
 
-    /// <summary>A hash from 0 up to 1.</summary>
+    /// <summary>Hashes the values to a number from 0 up to 1.</summary>
     protected Value HashOf(params ReadOnlySpan<Value> values)
     {
         const int Bits = 53;

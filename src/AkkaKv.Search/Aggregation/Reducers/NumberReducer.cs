@@ -17,7 +17,7 @@ internal enum NumericStatistic
 /// <summary>COUNT, SUM, AVG, MIN, MAX and STDDEV. A value is merged as the state of one row; what is not a number is passed over.</summary>
 internal sealed class NumberReducer(NumericStatistic statistic, int column, QueryBudget budget) : Reducer(column)
 {
-    // Level is the sum, the extreme or the mean. Squares is the sum of squared differences from the mean.
+    // The state of each group. Level is the sum, the extreme or the mean; Squares is the sum of squared differences from the mean.
     private readonly ChunkList<(double Count, double Level, double Squares)> _states = new(budget);
 
     protected override bool TakesItems => statistic == NumericStatistic.StandardDeviation;

@@ -9,16 +9,16 @@ internal readonly record struct ReducerState(int Group, Value First, Value Secon
 /// <summary>
 /// One REDUCE, for all groups. Its result does not depend on the order of the rows or on how they are split among shards, apart from the rounding of sums.
 /// </summary>
-/// <param name="column">The property that it reduces.</param>
+/// <param name="column">The column of the property to reduce.</param>
 internal abstract class Reducer(int column)
 {
     /// <summary>The fixed cost of processing one value, in addition to its bytes.</summary>
     private const int ValueBytes = 128;
 
-    /// <summary>Whether a list counts as its items.</summary>
+    /// <summary>Whether the reducer processes each item of a list value separately.</summary>
     protected virtual bool TakesItems => false;
 
-    /// <summary>Makes room for the group with the next number.</summary>
+    /// <summary>Allocates the reducer's state for one more group.</summary>
     public abstract void AddGroup();
 
     public void Add(int group, RowEvaluation evaluation)
@@ -38,15 +38,15 @@ internal abstract class Reducer(int column)
 
     public abstract IEnumerable<ReducerState> Export();
 
-    /// <summary>Adds a state from <see cref="Export"/>. Its values may be anything, and stay valid only during the call.</summary>
+    /// <summary>Merges a state from another reducer's <see cref="Export"/>. The state's values are unvalidated, and stay valid only during the call.</summary>
     public abstract void Import(in ReducerState state);
 
-    /// <summary>Long work after the last row.</summary>
+    /// <summary>Does the reducer's remaining work after the last row, in steps.</summary>
     public virtual IEnumerable<WorkStep> Finish() => [];
 
     public abstract Value ResultOf(int group);
 
-    /// <summary>The bytes that it reads of a row beside the value.</summary>
+    /// <summary>The bytes that the reducer reads from a row besides the reduced value.</summary>
     protected virtual int BytesBeside(Value[] row) => 0;
 
     protected abstract void Add(int group, in Value value, Value[] row);

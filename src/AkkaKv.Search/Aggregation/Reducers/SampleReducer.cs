@@ -11,7 +11,7 @@ internal sealed class SampleReducer(int column, int size, QueryBudget budget) : 
 
     protected override bool TakesItems => true;
 
-    /// <summary>Valid until the next call.</summary>
+    /// <summary>Returns a group's sample, which is valid until the next call.</summary>
     public override Value ResultOf(int group)
     {
         _items.Reset();

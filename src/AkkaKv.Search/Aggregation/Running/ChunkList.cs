@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>A list that grows without copying what it has, so that no step takes longer for more groups.</summary>
+/// <summary>A list that grows in chunks without copying, so that a query step does not get slower as groups are added.</summary>
 internal sealed class ChunkList<T>(QueryBudget budget)
 {
     private const int ChunkLength = 64;

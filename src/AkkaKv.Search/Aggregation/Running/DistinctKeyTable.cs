@@ -19,10 +19,10 @@ internal sealed class DistinctKeyTable(QueryBudget budget)
 
     public int Count => _slots.Count;
 
-    /// <summary>A key as a text.</summary>
+    /// <summary>The key with the given number, as a text value.</summary>
     public Value this[int number] => Value.OfText(_slots[number].Block, _slots[number].Start, _slots[number].Length);
 
-    /// <summary>The number of a key. A new one gets what <see cref="Count"/> was before.</summary>
+    /// <summary>Returns a key's number. A new key is added and gets the next free number.</summary>
     public int NumberOf(ReadOnlySpan<byte> key)
     {
         // The seed differs between processes, so that no client can choose keys that collide. No result depends on it.

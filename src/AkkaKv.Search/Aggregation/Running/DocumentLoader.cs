@@ -17,7 +17,7 @@ internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long 
     private int _document;
     private bool? _isOpen;
 
-    /// <summary>Switches to a match, and sets the columns that it has by itself.</summary>
+    /// <summary>Starts the row of a matching document, and sets the columns that need no key lookup.</summary>
     public void Begin(in Match match, RowEvaluation evaluation)
     {
         (_document, _isOpen) = (match.Document, null);
@@ -36,7 +36,7 @@ internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long 
         }
     }
 
-    /// <summary>False if the key is gone.</summary>
+    /// <summary>Loads a value from the document into the row. Returns false if the key no longer exists.</summary>
     public bool TryLoad(LoadStep load, RowEvaluation evaluation)
     {
         ref Value target = ref evaluation.Row[load.Column];

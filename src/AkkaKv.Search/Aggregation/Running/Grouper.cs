@@ -5,7 +5,7 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>GROUPBY. Groups are numbered, and each reducer keeps its states by those numbers. A part has the groups' keys first, and then the states.</summary>
+/// <summary>Executes GROUPBY. Groups are numbered, and each reducer keeps its states by group number. A shard's partial result has the groups' keys first, then the states.</summary>
 internal sealed class Grouper(GroupStageEnd grouping, QueryBudget budget) : RowCollector
 {
     // The fixed cost of a group lookup, in addition to its key's bytes.
@@ -17,7 +17,7 @@ internal sealed class Grouper(GroupStageEnd grouping, QueryBudget budget) : RowC
     private readonly Value[] _values = new Value[grouping.Columns.Length];
     private readonly ValueReader[] _itemsLeft = new ValueReader[grouping.Columns.Length];
 
-    // Maps the group numbers of the part being read to local ones.
+    // Maps the group numbers in the shard result being read to local group numbers.
     private readonly ChunkList<int> _groupsOfPart = new(budget);
     private int _groupsOfPartCount;
 

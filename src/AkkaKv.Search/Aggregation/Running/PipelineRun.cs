@@ -8,13 +8,13 @@ using AkkaKv.Search.Queries;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>One run of a pipeline. The first stage is fed by an index or by the shards' parts; the others are the same in both cases.</summary>
+/// <summary>One run of an aggregation pipeline. The first stage is fed by an index or by the shards' partial results; later stages are the same in both cases.</summary>
 internal sealed class PipelineRun
 {
-    // Changes with the form of the records, so that servers that write them differently refuse each other's parts.
+    // The version of the record format, so that servers with different formats refuse each other's partial results.
     private const ulong PartVersion = 1;
 
-    // More than a step of the matcher, so that it yields after the current match.
+    // The time charged to the matcher to make it yield after the current match; more than one matcher step.
     private const int StepMicroseconds = 200;
 
     private readonly Pipeline _pipeline;
@@ -34,7 +34,7 @@ internal sealed class PipelineRun
     /// <summary>The number of results before any LIMIT, after <see cref="Finish"/>.</summary>
     public long Total { get; private set; }
 
-    /// <summary>Tells the parts of different pipelines apart.</summary>
+    /// <summary>A fingerprint of a pipeline, which distinguishes the partial results of different pipelines.</summary>
     public static ulong ShapeOf(Pipeline pipeline) =>
         (PartVersion << 48) | ((ulong)pipeline.Stages[0].Width << 32)
         | (pipeline.Stages[0].End is GroupStageEnd grouping ? ((ulong)grouping.Columns.Length << 16) | ((ulong)grouping.Reducers.Length + 1) : 0);
@@ -120,7 +120,7 @@ internal sealed class PipelineRun
     private RowCollector CollectorOf(PipelineStage stage) =>
         stage.End is GroupStageEnd grouping ? new Grouper(grouping, _budget) : new RowSorter((SortStageEnd)stage.End, stage.Width, _budget);
 
-    /// <summary>False if a step has dropped the row.</summary>
+    /// <summary>Applies a stage's steps to the current row. Returns false if a step dropped the row.</summary>
     private bool Process(PipelineStage stage, DocumentLoader? loader)
     {
         bool passes = Run(stage.Steps, loader);

@@ -13,7 +13,7 @@ internal sealed class QueryBudget(long bytesMax, QueryMemory.Share share)
 
     public long Bytes { get; private set; }
 
-    /// <summary>Counts memory before it is taken.</summary>
+    /// <summary>Charges memory to the query's budget before the memory is allocated.</summary>
     public void Take(long bytes)
     {
         AggregateLimits.CheckQueryBytes(Bytes + bytes, bytesMax);

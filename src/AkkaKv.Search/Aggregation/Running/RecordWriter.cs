@@ -21,10 +21,10 @@ internal sealed class RecordWriter(IBufferWriter<byte> output, ulong shape, Step
     private long _written;
     private int _recordStart;
 
-    /// <summary>Takes the values of the next record.</summary>
+    /// <summary>The buffer that receives the values of the next record.</summary>
     public ValueWriter Record { get; } = new();
 
-    /// <summary>True if the caller must yield.</summary>
+    /// <summary>Completes the current record. Returns true if the caller must yield.</summary>
     public bool EndRecord()
     {
         meter.AddBytes(4L * (Record.Pending.Length - _recordStart));

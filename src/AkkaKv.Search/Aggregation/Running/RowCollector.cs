@@ -9,23 +9,23 @@ internal abstract class RowCollector
     /// <summary>The number of results before any LIMIT.</summary>
     public abstract long Total { get; }
 
-    /// <summary>The number of rows that it gives, after <see cref="Finish"/>.</summary>
+    /// <summary>The number of rows that the collector outputs, after <see cref="Finish"/>.</summary>
     public abstract int Count { get; }
 
     /// <summary>Counts a row. If this returns true, <see cref="Add"/> must follow, with the late loads done.</summary>
     public virtual bool Offer(Value[] row) => true;
 
-    /// <summary>Takes the current row. Its bytes are overwritten afterwards.</summary>
+    /// <summary>Adds the current row, whose bytes are overwritten after the call.</summary>
     public abstract void Add(RowEvaluation evaluation);
 
-    /// <summary>Writes all that it has collected, as records.</summary>
+    /// <summary>Writes the collected rows or groups as the records of a shard's partial result.</summary>
     public abstract IEnumerable<WorkStep> Export(RecordWriter part);
 
-    /// <summary>Reads one record of a part.</summary>
+    /// <summary>Merges one record of a shard's partial result.</summary>
     public abstract void Import(ref ValueReader record, bool isFirstOfPart);
 
     public abstract IEnumerable<WorkStep> Finish();
 
-    /// <summary>Puts one of its rows into the first columns of <paramref name="row"/>.</summary>
+    /// <summary>Copies the output row at a position into the first columns of <paramref name="row"/>.</summary>
     public abstract void Read(int position, Value[] row);
 }

@@ -17,7 +17,7 @@ internal sealed class RowSorter : RowCollector
     private readonly Value[] _scratch;
     private readonly List<byte[]> _rows = [];
 
-    // The worst row is on top. Null without a limit.
+    // A heap of the best rows so far, with the worst on top; null without a limit.
     private readonly PriorityQueue<byte[], byte[]>? _best;
     private long _offered;
     private bool _isSorted = true;
@@ -33,7 +33,7 @@ internal sealed class RowSorter : RowCollector
 
     public override int Count => Math.Max(_rows.Count - _sorting.Offset, 0);
 
-    /// <summary>The memory of the rows.</summary>
+    /// <summary>The bytes held by the collected rows.</summary>
     public long Bytes { get; private set; }
 
     public override bool Offer(Value[] row)

@@ -9,7 +9,7 @@ internal sealed unsafe class IdPages(NativeHeap heap)
     private const int PageLength = 1 << PageShift;
     private const int PagesMax = 1 << (30 - PageShift);
 
-    // One block has the addresses of the pages and then how many ids each has in use. It takes 20 KB for a million ids, so it is copied when it grows.
+    // A block with the pages' addresses, followed by each page's count of used ids. It takes only 20 KB per million ids, so it is copied when it grows.
     private nint* _pages;
     private byte _directoryClass;
     private int _capacity;

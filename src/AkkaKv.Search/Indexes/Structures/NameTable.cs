@@ -25,7 +25,7 @@ internal sealed unsafe class NameTable<TValue>
 
     public IdPages Ids { get; }
 
-    /// <summary>The value of an id that is in use.</summary>
+    /// <summary>The value stored under an id, which must be in use.</summary>
     public ref TValue this[int id] => ref *(TValue*)(new EntryBlock(Ids[id]).ValueAddress + sizeof(int));
 
     public static int IdOf(EntryBlock block) => Unsafe.ReadUnaligned<int>(block.ValueAddress);

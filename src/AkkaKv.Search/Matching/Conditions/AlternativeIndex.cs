@@ -8,12 +8,12 @@ namespace AkkaKv.Search.Matching.Conditions;
 /// </summary>
 internal sealed class AlternativeIndex
 {
-    /// <summary>Fewer alternatives are tested one by one.</summary>
+    /// <summary>The minimum number of OR alternatives worth indexing; fewer are tested one by one.</summary>
     public const int AlternativesMin = 16;
 
     private const int UnitsPerTerm = 3;
 
-    // For each name, the last of a chain of links to the alternatives that need it, counted from 1.
+    // For each term name, the last link (counted from 1) in the chain of OR alternatives that need the term.
     private readonly Dictionary<byte[], int>.AlternateLookup<ReadOnlySpan<byte>> _chains;
     private readonly List<(int Alternative, int Previous)> _links = [];
     private readonly List<int> _withoutTerms = [];
@@ -39,7 +39,7 @@ internal sealed class AlternativeIndex
         }
     }
 
-    /// <summary>Their positions, in ascending order; null if the document has so many terms that it is cheaper to test all.</summary>
+    /// <summary>The positions of the OR alternatives that the document can match, ascending; null if the document has so many terms that testing all is cheaper.</summary>
     public List<int>? FindPossible(MatchContext context)
     {
         ReadOnlySpan<ulong> rest = context.Record.Occurrences;

@@ -18,12 +18,12 @@ internal enum ConditionCost
 /// </summary>
 internal abstract class Condition(MatchContext context, double weight)
 {
-    /// <summary>Set by <see cref="Plan"/>; null if all documents must be tested, or more than the limit.</summary>
+    /// <summary>The condition's candidate documents, set by <see cref="Plan"/>; null if all documents must be tested or the candidates exceed the limit.</summary>
     public CandidateSource? Candidates { get; protected set; }
 
     public virtual ConditionCost Effort => ConditionCost.Lookup;
 
-    /// <summary>The names of a few terms of which every match has one; null if there are none such.</summary>
+    /// <summary>A few term names, one of which every matching document contains; null if there is no such list.</summary>
     public virtual IReadOnlyList<byte[]>? NeededTerms => null;
 
     protected MatchContext Context => context;
@@ -50,7 +50,7 @@ internal abstract class Condition(MatchContext context, double weight)
 
     public abstract bool Test();
 
-    /// <summary>Sets <see cref="Candidates"/>. It may give up if they are more than <paramref name="limit"/>, because there is a better source then.</summary>
+    /// <summary>Finds the condition's <see cref="Candidates"/>. May give up if there are more than <paramref name="limit"/>, because a better source exists then.</summary>
     public virtual IEnumerable<WorkStep> Plan(long limit) => [];
 
     public virtual double Score() => 0;
@@ -60,7 +60,7 @@ internal abstract class Condition(MatchContext context, double weight)
     {
     }
 
-    /// <summary>See <see cref="Proximity.DistanceOf"/>.</summary>
+    /// <summary>The distance between the matched words, for scoring; see <see cref="Proximity.DistanceOf"/>.</summary>
     public virtual int WordDistance() => 1;
 
     /// <summary>Sets the distances of the vector ranges that have matched.</summary>
@@ -68,10 +68,10 @@ internal abstract class Condition(MatchContext context, double weight)
     {
     }
 
-    /// <summary>Shows the ids of the terms whose rarity can count in a score.</summary>
+    /// <summary>Calls <paramref name="visit"/> with the id of each term whose rarity can affect a score.</summary>
     public virtual IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit) => [];
 
-    /// <summary>A word with a stem is found as itself, in words that have this stem, and as the stem.</summary>
+    /// <summary>Builds the condition for a query word. With stemming, it matches the word itself, other words with the same stem, and the stem as a word.</summary>
     private static Condition OfWord(WordNode node, MatchContext context)
     {
         if (node.Pattern.Kind != PatternKind.Exact)

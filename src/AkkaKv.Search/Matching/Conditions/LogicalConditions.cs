@@ -21,7 +21,7 @@ internal sealed class NotCondition(MatchContext context, Condition child) : Cond
     public override bool Test() => !child.Test();
 }
 
-/// <summary>Has the scores, words and distances of those children that match.</summary>
+/// <summary>A query condition that combines the scores, word positions and distances of its matching children.</summary>
 internal abstract class ParentCondition(MatchContext context, double weight, Condition[] children) : Condition(context, weight)
 {
     public override ConditionCost Effort { get; } = children.Length == 0 ? ConditionCost.Lookup : children.Max(child => child.Effort);
@@ -87,7 +87,7 @@ internal sealed class AndCondition(MatchContext context, AndNode node, Condition
 
     public override IReadOnlyList<byte[]>? NeededTerms { get; } = children.Select(child => child.NeededTerms).FirstOrDefault(terms => terms is not null);
 
-    /// <summary>Only the child with the fewest candidates is read. The others are tested on those.</summary>
+    /// <summary>An AND reads candidates only from the child with the fewest, and tests the other children on those candidates.</summary>
     public override IEnumerable<WorkStep> Plan(long limit)
     {
         Candidates = null;
@@ -161,7 +161,7 @@ internal sealed class OrCondition(MatchContext context, double weight, Condition
 
     protected override double Add(double sum, double score) => Context.Scoring.AddAlternative(sum, score);
 
-    /// <summary>Goes on after a match, because each child that matches has its share in the score and the positions.</summary>
+    /// <summary>An OR does not stop at the first matching child, because every matching child contributes to the score and the positions.</summary>
     public override bool Test()
     {
         Matched.Clear();

@@ -6,7 +6,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Matching.Conditions;
 
-/// <summary>The document has one term.</summary>
+/// <summary>A query condition that a document contains a given term.</summary>
 internal abstract class TermCondition(MatchContext context, double weight, byte[] name) : Condition(context, weight)
 {
     private long _termsVersion = -1;
@@ -14,7 +14,7 @@ internal abstract class TermCondition(MatchContext context, double weight, byte[
 
     public override IReadOnlyList<byte[]> NeededTerms => [name];
 
-    /// <summary>The id, or -1. A term can come and go during the query, and another can get its id.</summary>
+    /// <summary>The term's current id, or -1. The term may be added or removed during the query, and its id may be reused.</summary>
     protected int Term
     {
         get
@@ -52,7 +52,7 @@ internal abstract class TermCondition(MatchContext context, double weight, byte[
     }
 }
 
-/// <summary>A word or a stem in one of some text fields.</summary>
+/// <summary>A query condition that a word or stem occurs in one of the given text fields.</summary>
 internal sealed class WordCondition(MatchContext context, double weight, byte[] name, UInt128 fields) : TermCondition(context, weight, name)
 {
     public override double Score() => Context.ScoreOfWord(Weight, Rarity, Occurrences);
@@ -92,10 +92,10 @@ internal sealed class MissingCondition(MatchContext context, MissingNode node)
 /// </summary>
 internal abstract class PatternCondition(MatchContext context, double weight, TermExpansion expansion) : Condition(context, weight)
 {
-    /// <summary>If a pattern selects more terms, all documents are tested.</summary>
+    /// <summary>The most terms that a pattern is expanded to. If it selects more, all documents are tested.</summary>
     public const int TermsMax = 1 << 18;
 
-    // Testing a candidate costs about as much as looking at this many terms.
+    // The number of terms that can be scanned for the cost of testing one candidate document.
     private const int TermsPerCandidate = 8;
 
     public override ConditionCost Effort => ConditionCost.Pattern;
@@ -211,7 +211,7 @@ internal sealed class WordPatternCondition(MatchContext context, WordNode node)
     }
 }
 
-/// <summary>Scores like <c>*</c>. Tags are often unique, and scoring each by its rarity would make shards exchange every selected tag.</summary>
+/// <summary>A query condition for a tag pattern, scored like <c>*</c>. Tags are often unique, and scoring each by its rarity would make shards exchange every selected tag.</summary>
 internal sealed class TagPatternCondition(MatchContext context, TagField field, TermPattern pattern)
     : PatternCondition(context, weight: 1, new TermExpansion(TermKind.Tag, field.Number, pattern))
 {

@@ -7,7 +7,7 @@ using AkkaKv.Search.Vectors;
 
 namespace AkkaKv.Search.Matching.Conditions;
 
-/// <summary>One of the numbers that a NUMERIC or GEO field has in the document is accepted.</summary>
+/// <summary>A query condition that holds if any value of a document's NUMERIC or GEO field passes a test.</summary>
 internal abstract class NumberCondition(MatchContext context, double weight, FieldDefinition field, int unitsPerNumber) : Condition(context, weight)
 {
     public override double Score() => Context.Scoring.OfValue(Weight, Context.Record);
@@ -45,7 +45,7 @@ internal sealed class RangeCondition(MatchContext context, RangeNode node) : Num
         (node.ExcludesMin ? number > node.Min : number >= node.Min) && (node.ExcludesMax ? number < node.Max : number <= node.Max);
 }
 
-/// <summary>As in Redis, a point counts as the middle of its cell, which is less than a metre wide.</summary>
+/// <summary>A query condition that a point lies in a circle. As in Redis, a point counts as the middle of its cell, which is less than a metre wide.</summary>
 internal sealed class CircleCondition(MatchContext context, CircleNode node) : NumberCondition(context, node.Weight, node.Field, unitsPerNumber: 24)
 {
     private readonly GeoPoint _center = new(node.Longitude, node.Latitude);
@@ -61,7 +61,7 @@ internal sealed class CircleCondition(MatchContext context, CircleNode node) : N
 
 internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode node) : Condition(context, node.Weight)
 {
-    // How many vectors are in the range is not known before the search. A filter that leaves less than this share of them is read instead of the graph.
+    // A vector range's size is unknown before the search. So a filter that leaves less than 1/n of the vectors is read instead of the graph.
     private const int GraphShare = 16;
 
     private readonly VectorQuery _query = new(context.Index.VectorsOf(node.Field), node.Vector);
@@ -104,7 +104,7 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode
     }
 }
 
-/// <summary>INKEYS. It needs its plan, so it must be a part of the outermost conjunction.</summary>
+/// <summary>The condition for INKEYS. It works only after planning, so it must be part of the outermost conjunction.</summary>
 internal sealed class KeysCondition(MatchContext context, KeysNode node) : Condition(context, weight: 0)
 {
     private DocumentSet _documents = new();
