@@ -4,10 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers;
 
-/// <summary>Writes elements of values into replies.</summary>
+/// <summary>Writes collection elements, such as list items or set members, to replies.</summary>
 internal static class ElementReplies
 {
-    /// <summary>The element's bytes as a bulk string.</summary>
+    /// <summary>Writes a collection element as a bulk string.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Bulk(this ReplyWriter reply, Element element)
     {

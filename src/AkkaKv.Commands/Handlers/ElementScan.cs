@@ -31,10 +31,10 @@ internal sealed class ElementScan
         Reply = new ReplyWriter(_gathered) { RespVersion = context.Reply.RespVersion };
     }
 
-    /// <summary>The temporary buffer for the elements.</summary>
+    /// <summary>The temporary buffer for the scanned elements.</summary>
     public ReplyWriter Reply { get; }
 
-    /// <summary>NOVALUES of HSCAN, NOSCORES of ZSCAN.</summary>
+    /// <summary>Whether the scan omits values (HSCAN's NOVALUES) or scores (ZSCAN's NOSCORES).</summary>
     public bool OmitsValues { get; private set; }
 
     /// <summary>

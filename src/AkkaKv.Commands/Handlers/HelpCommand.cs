@@ -10,10 +10,10 @@ internal static class HelpCommand
 {
     public static void Run(CommandContext context) => Write(context.Row.Parent!, ErrorText.Container(context.Args), context.Reply);
 
-    /// <summary>Explains the subcommands of a container.</summary>
-    /// <param name="container">The container.</param>
+    /// <summary>Writes the HELP reply that lists a container command's subcommands.</summary>
+    /// <param name="container">The container command whose subcommands are listed.</param>
     /// <param name="name">The command's name on this server.</param>
-    /// <param name="reply">Receives the reply.</param>
+    /// <param name="reply">The writer that receives the help text.</param>
     public static void Write(CommandRow container, string name, ReplyWriter reply)
     {
         CommandRow[] served = [.. container.Subcommands.Where(row => row.Handler is not null)];

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers;
 /// <summary>The check of maxmemory for a short request that can ask for gigabytes. The gate before each command sees only the memory that is in use.</summary>
 internal static class LargeAllocationCheck
 {
-    // Any write may end a little above maxmemory.
+    // How far any write may exceed maxmemory without being refused.
     private const long ToleratedExcessBytes = 64 * 1024;
 
     /// <summary>
@@ -26,7 +26,7 @@ internal static class LargeAllocationCheck
         return staying + addedBytes - ToleratedExcessBytes <= settings.MaxMemory;
     }
 
-    /// <summary>As <see cref="Fits"/> for new data. False: the error is written.</summary>
+    /// <summary>Checks that new data fits maxmemory, like <see cref="Fits"/>. If not, writes the error and returns false.</summary>
     public static bool Allows(CommandContext context, long bytes)
     {
         if (Fits(context, 0, bytes))

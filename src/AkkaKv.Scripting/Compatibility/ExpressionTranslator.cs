@@ -1,10 +1,7 @@
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>
-/// Translates expressions. The lexer makes numbers floating-point. This class wraps the operands of <c>..</c> in a function that formats numbers as Lua 5.1
-/// does, and renames identifiers that are special only in 5.4.
-/// </summary>
-/// <param name="tokens">The chunk.</param>
+/// <summary>Translates Lua 5.1 expressions to Lua 5.4. It wraps the operands of <c>..</c> in a function that formats numbers as 5.1 does, and renames identifiers that are special only in 5.4. The lexer makes numbers floating-point.</summary>
+/// <param name="tokens">The tokens of the Lua chunk to translate.</param>
 /// <param name="edits">Collects the edits to the chunk.</param>
 /// <param name="functionBody">Translates the parameters and body of a function, given the line of its <c>function</c> keyword.</param>
 internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, Action<int> functionBody)
@@ -30,7 +27,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     /// <summary>Whether the chunk may define comparison metamethods, for which 5.1 has different rules.</summary>
     public bool HasComparisons { get; init; }
 
-    /// <summary>The names that are visible.</summary>
+    /// <summary>The scope with the variable names visible at the current position.</summary>
     public Scope Scope { get; set; } = new(outer: null, isVariadic: true);
 
     public void ExpressionList()
@@ -343,7 +340,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         /// <summary>Whether the expression is a call.</summary>
         public bool IsCall { get; init; }
 
-        /// <summary>It is a chain of <c>..</c>, whose operands are wrapped already.</summary>
+        /// <summary>Whether the expression is a chain of <c>..</c>, whose operands are already wrapped.</summary>
         public bool IsConcatenation { get; init; }
 
         /// <summary>The local variable that the expression starts with.</summary>

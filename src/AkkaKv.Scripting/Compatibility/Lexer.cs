@@ -38,13 +38,13 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
 
     private int _position;
 
-    /// <summary>The line that is being read, from 1 on.</summary>
+    /// <summary>The current source line number, counted from 1.</summary>
     public int Line { get; private set; } = 1;
 
     /// <summary>The text of a token, bytes as Latin-1.</summary>
     public string TextOf(Token token) => Encoding.Latin1.GetString(source.Span[token.Start..token.End]);
 
-    /// <summary>A token as messages show it.</summary>
+    /// <summary>A token's text as shown in error messages.</summary>
     public string Shown(Token token) => token.Kind == TokenKind.EndOfText ? "<eof>" : ShownText(token.Start, token.End);
 
     /// <summary>Reads the next token.</summary>

@@ -10,22 +10,22 @@ internal sealed class Scope(Scope? outer, bool isVariadic)
 
     public bool IsVariadic { get; } = isVariadic;
 
-    /// <summary>How many loops are open around the statement.</summary>
+    /// <summary>The number of loops that enclose the current statement.</summary>
     public int Loops { get; set; }
 
-    /// <summary>Where the body begins, if the function has the table <c>arg</c> of Lua 5.1's variadic functions; else -1.</summary>
+    /// <summary>The source offset of the function's body, if the function has Lua 5.1's variadic table <c>arg</c>; otherwise -1.</summary>
     public int ArgumentTableAt { get; set; } = -1;
 
-    /// <summary>Whether <c>arg</c> is used.</summary>
+    /// <summary>Whether the Lua function uses its variadic table <c>arg</c>.</summary>
     public bool UsesArgumentTable { get; private set; }
 
-    /// <summary>Whether <c>...</c> is used; there is no <c>arg</c> then.</summary>
+    /// <summary>Whether the Lua function uses <c>...</c>, in which case it has no <c>arg</c> table.</summary>
     public bool UsesDots { get; set; }
 
     /// <summary>The number of visible locals, for <see cref="Restore"/>.</summary>
     public int Mark => _locals.Count;
 
-    /// <summary>A local that is visible from <see cref="Activate"/> on.</summary>
+    /// <summary>Declares a local variable, which becomes visible with <see cref="Activate"/>.</summary>
     public Variable Declare(string name)
     {
         var variable = new Variable(name);
@@ -43,7 +43,7 @@ internal sealed class Scope(Scope? outer, bool isVariadic)
     public void Restore(int mark) => _locals.RemoveRange(mark, _locals.Count - mark);
 
     /// <summary>Describes a variable for error messages: <c>local 'x'</c>, <c>upvalue 'x'</c>, <c>global 'x'</c>.</summary>
-    /// <param name="name">Its name.</param>
+    /// <param name="name">The variable's name.</param>
     /// <param name="variable">The local variable, or null for a global.</param>
     public string Describe(string name, out Variable? variable)
     {

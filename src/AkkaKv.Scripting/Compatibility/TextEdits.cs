@@ -13,10 +13,10 @@ internal sealed class TextEdits
     /// <summary>Like <see cref="Insert"/>, but before earlier insertions at this position, to wrap text that may already be wrapped.</summary>
     public void InsertOutside(int position, string text) => _edits.Add(new Edit(position, position, text, -_edits.Count));
 
-    /// <summary>Replaces [<paramref name="start"/>, <paramref name="end"/>).</summary>
+    /// <summary>Replaces the source bytes from <paramref name="start"/> up to, but excluding, <paramref name="end"/>.</summary>
     public void Replace(int start, int end, string text) => _edits.Add(new Edit(start, end, text, _edits.Count));
 
-    /// <summary>The changed text.</summary>
+    /// <summary>Applies all edits to the source and returns the resulting text.</summary>
     public byte[] Apply(ReadOnlySpan<byte> source, string before, string after)
     {
         // Of two edits at the same position, the insertion comes first.

@@ -3,7 +3,7 @@ namespace AkkaKv.Scripting.Compatibility;
 /// <summary>The kinds of tokens of Lua 5.1. A single character stands for itself.</summary>
 internal enum TokenKind
 {
-    /// <summary>The end of the text.</summary>
+    /// <summary>The token that marks the end of the Lua source.</summary>
     EndOfText = 256,
 
     Name,
@@ -40,9 +40,9 @@ internal enum TokenKind
 
 /// <summary>A token and its position in the source.</summary>
 /// <param name="Kind">The token's kind.</param>
-/// <param name="Start">Its first byte.</param>
-/// <param name="End">The offset after its last byte.</param>
-/// <param name="Line">The line of its last byte, from 1 on.</param>
+/// <param name="Start">The offset of the token's first byte.</param>
+/// <param name="End">The offset after the token's last byte.</param>
+/// <param name="Line">The line number of the token's last byte, counted from 1.</param>
 internal readonly record struct Token(TokenKind Kind, int Start, int End, int Line)
 {
     public bool Is(char character) => Kind == (TokenKind)character;

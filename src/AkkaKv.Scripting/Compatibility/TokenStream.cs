@@ -26,7 +26,7 @@ internal sealed class TokenStream
     /// <summary>The end offset of the previous token.</summary>
     public int LastEnd { get; private set; }
 
-    /// <summary>Whether a block ends here.</summary>
+    /// <summary>Whether the current token ends a Lua block.</summary>
     public bool IsBlockEnd => Current.Kind is TokenKind.Else or TokenKind.ElseIf or TokenKind.End or TokenKind.EndOfText or TokenKind.Until;
 
     public string TextOf(Token token) => _lexer.TextOf(token);

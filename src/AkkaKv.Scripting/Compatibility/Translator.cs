@@ -43,7 +43,7 @@ internal sealed class Translator
     /// <summary>
     /// Translates a chunk. The result is a chunk that is called with the six functions that it needs and returns the translated chunk as a function.
     /// </summary>
-    /// <param name="source">The text.</param>
+    /// <param name="source">The script's Lua 5.1 source.</param>
     /// <param name="mayTakeLong">
     /// Whether the chunk has loops, functions, or calls of functions that loop. Without these, it runs each statement at most once.
     /// </param>
@@ -203,7 +203,7 @@ internal sealed class Translator
             _expressions.Expression();
             if (_tokens.Skip(','))
             {
-                // 5.4 refuses a step of 0.
+                // Lua 5.4 refuses a for loop with a step of 0, which 5.1 allows.
                 int start = _tokens.Current.Start;
                 _expressions.Expression();
                 _edits.InsertOutside(start, Step + "(");
@@ -322,7 +322,7 @@ internal sealed class Translator
         _expressions.ExpressionList();
     }
 
-    /// <summary>Whether the value here is a function literal or a table constructor.</summary>
+    /// <summary>Whether the current token starts a function literal or a table constructor.</summary>
     private bool IsOwnValue => _tokens.Current.Kind is TokenKind.Function or (TokenKind)'{';
 
     private static void NoteOwn(Variable? variable)

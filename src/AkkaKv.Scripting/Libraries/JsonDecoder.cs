@@ -37,7 +37,7 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
 
     private readonly byte Current => _position < _text.Length ? _text[_position] : (byte)0;
 
-    /// <summary>Pushes the value.</summary>
+    /// <summary>Decodes the JSON text and pushes its value onto the Lua stack.</summary>
     public void Push()
     {
         if (_text.Length >= 2 && (_text[0] == 0 || _text[1] == 0))

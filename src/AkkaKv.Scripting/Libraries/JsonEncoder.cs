@@ -8,7 +8,7 @@ namespace AkkaKv.Scripting.Libraries;
 /// <summary>cjson.encode: lua-cjson 2.1's form, which escapes '/' and DEL and writes 14 digits.</summary>
 internal readonly struct JsonEncoder(nint state, JsonSettings settings, ByteBuilder output)
 {
-    /// <summary>Writes the value on top of the stack, which stays there.</summary>
+    /// <summary>Encodes the value on top of the Lua stack as JSON, without popping it.</summary>
     public void Write(int depth = 0)
     {
         switch (Type(state, -1))

@@ -7,13 +7,13 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>The library <c>cjson</c>.</summary>
+/// <summary>The Lua library <c>cjson</c>, which encodes and decodes JSON for scripts.</summary>
 internal static unsafe class JsonLibrary
 {
     /// <summary>A table whose metatable has this field is encoded as an array.</summary>
     public static ReadOnlySpan<byte> ArrayMark => "__is_cjson_array"u8;
 
-    /// <summary>Pushes the table of its functions.</summary>
+    /// <summary>Pushes the table of cjson's functions onto the Lua stack.</summary>
     public static void Push(nint state)
     {
         CreateTable(state, 0, 16);

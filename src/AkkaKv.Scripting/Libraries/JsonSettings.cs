@@ -13,10 +13,10 @@ internal sealed class JsonSettings
 
     public int DecodeDepthMax { get; set; } = 1000;
 
-    /// <summary>Infinities and NaN: refused, written, or written as null.</summary>
+    /// <summary>How cjson encodes infinities and NaN: refused, written as they are, or written as null.</summary>
     public JsonInvalidNumbers EncodeInvalidNumbers { get; set; }
 
-    /// <summary>Whether hexadecimal numbers, infinities and NaN are read.</summary>
+    /// <summary>Whether cjson decodes hexadecimal numbers, infinities and NaN.</summary>
     public bool DecodeInvalidNumbers { get; set; } = true;
 
     /// <summary>Whether decoded arrays get a metatable that marks them, so that an empty one is encoded as an array again.</summary>

@@ -10,7 +10,7 @@ internal readonly struct LibraryArguments(nint state, string function)
 {
     public int Count => GetTop(state);
 
-    /// <summary>A string, or a number in Lua 5.1's form.</summary>
+    /// <summary>Reads a string argument; a number is converted to a string as in Lua 5.1.</summary>
     public byte[] Bytes(int index) => Type(state, index) switch
     {
         LuaType.String => ToBytes(state, index).ToArray(),
@@ -29,7 +29,7 @@ internal readonly struct LibraryArguments(nint state, string function)
     private LuaErrorException WrongType(int index, string expected) => Wrong(index, $"{expected} expected, got {LuaTypeNames.Of(state, index)}");
 }
 
-/// <summary>The names of types in messages.</summary>
+/// <summary>The names of Lua types in error messages.</summary>
 internal static class LuaTypeNames
 {
     public static string Of(nint state, int index) => Type(state, index) switch

@@ -3,7 +3,7 @@ namespace AkkaKv.Scripting.Libraries;
 /// <summary>An error from a library function. The prelude raises it in the script, with the script's position.</summary>
 internal sealed class LuaErrorException(string message) : Exception(message)
 {
-    /// <summary>In the form of luaL_argerror.</summary>
+    /// <summary>Creates a bad-argument error, worded as by Lua's luaL_argerror.</summary>
     public static LuaErrorException Argument(int number, string function, string problem) =>
         new($"bad argument #{number} to '{function}' ({problem})");
 }

@@ -6,10 +6,10 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>The library <c>cmsgpack</c>.</summary>
+/// <summary>The Lua library <c>cmsgpack</c>, which packs and unpacks MessagePack for scripts.</summary>
 internal static unsafe class MessagePackLibrary
 {
-    /// <summary>Pushes the table of its functions.</summary>
+    /// <summary>Pushes the table of cmsgpack's functions onto the Lua stack.</summary>
     public static void Push(nint state)
     {
         CreateTable(state, 0, 8);

@@ -14,7 +14,7 @@ internal ref struct MessagePackReader(nint state, ReadOnlySpan<byte> bytes)
     /// <summary>How many bytes are still unread.</summary>
     public readonly int Left => _rest.Length;
 
-    /// <summary>Pushes the next value.</summary>
+    /// <summary>Decodes the next MessagePack value and pushes it onto the Lua stack.</summary>
     public void Push(int depth = 0)
     {
         if (depth == DepthMax || CheckStack(state, 5) == 0)

@@ -9,7 +9,7 @@ internal readonly struct MessagePackWriter(nint state, ByteBuilder output)
 {
     private const int DepthMax = 16;
 
-    /// <summary>Writes the value on top of the stack, which stays there.</summary>
+    /// <summary>Encodes the value on top of the Lua stack as MessagePack, without popping it.</summary>
     public void Write(int depth = 0)
     {
         LuaType type = Type(state, -1);

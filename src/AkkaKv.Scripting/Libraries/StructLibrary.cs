@@ -10,7 +10,7 @@ namespace AkkaKv.Scripting.Libraries;
 /// <summary>The library <c>struct</c>: packs and unpacks C structures by a format of letters.</summary>
 internal static unsafe class StructLibrary
 {
-    /// <summary>Pushes the table of its functions.</summary>
+    /// <summary>Pushes the table of the <c>struct</c> library's functions onto the Lua stack.</summary>
     public static void Push(nint state)
     {
         CreateTable(state, 0, 4);
@@ -237,7 +237,7 @@ internal static unsafe class StructLibrary
 /// <summary>Iterates over a <c>struct</c> format string. Letters that only set an option are applied and skipped.</summary>
 internal struct StructFormat(byte[] format, string function)
 {
-    /// <summary>The most bytes of an integer.</summary>
+    /// <summary>The maximum size of a packed integer in bytes.</summary>
     public const int IntegerSizeMax = 32;
 
     private const int NativeAlignment = 8;
@@ -245,7 +245,7 @@ internal struct StructFormat(byte[] format, string function)
     private int _position;
     private int _alignment = 1;
 
-    /// <summary>The letter.</summary>
+    /// <summary>The format letter of the current item.</summary>
     public byte Letter { get; private set; }
 
     /// <summary>The size of the current item in bytes; 0 if it depends on the value.</summary>

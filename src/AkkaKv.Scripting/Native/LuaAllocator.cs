@@ -33,17 +33,17 @@ internal sealed unsafe class LuaAllocator : IDisposable
     /// <summary>The user data that Lua passes to <see cref="Function"/>.</summary>
     public Heap* UserData => _heap;
 
-    /// <summary>Bytes in use.</summary>
+    /// <summary>The bytes currently allocated by the Lua state.</summary>
     public long UsedBytes => _heap->UsedBytes;
 
-    /// <summary>The most bytes that a running script may cause to be in use.</summary>
+    /// <summary>The Lua state's memory limit in bytes while a script runs.</summary>
     public long LimitBytes
     {
         get => _heap->LimitBytes;
         set => _heap->LimitBytes = value;
     }
 
-    /// <summary>Whether the limit is enforced, which it is only while Lua code runs.</summary>
+    /// <summary>Whether the memory limit is enforced, which is only while Lua code runs.</summary>
     public bool IsLimited
     {
         get => _heap->IsLimited;
@@ -121,7 +121,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
             void* moved = Take(newSize);
             if (moved is null)
             {
-                // A block that shrinks may stay as it is.
+                // If allocating a smaller block fails, the old block can be kept.
                 return newSize <= oldSize ? block : null;
             }
 
@@ -144,7 +144,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
             _free[sizeClass] = (nint)block;
         }
 
-        /// <summary>Inlined, its call into the C library would cost every caller a transition frame.</summary>
+        /// <summary>Frees a large block. Not inlined, because its call into the C library would cost every caller a transition frame.</summary>
         [MethodImpl(MethodImplOptions.NoInlining)]
         private static void FreeLarge(void* block) => NativeMemory.Free(block);
 

@@ -9,18 +9,18 @@ namespace AkkaKv.Scripting.Native;
 /// </summary>
 public static class LuaLibrary
 {
-    /// <summary>The name by which <see cref="LuaNative"/> imports it.</summary>
+    /// <summary>The name under which <see cref="LuaNative"/> imports the native Lua library.</summary>
     internal const string Name = "lua54";
 
     /// <summary>The environment variable that selects another library, for tests and for systems with a different path.</summary>
     private const string Variable = "DOTNET_AKKAKV_LUA";
 
-    /// <summary>The library's names on Alpine, Debian, Fedora and Arch.</summary>
+    /// <summary>The system Lua library's file names on Alpine, Debian, Fedora and Arch.</summary>
     private static readonly string[] OfSystem = ["liblua-5.4.so.0", "liblua5.4.so.0", "liblua-5.4.so", "liblua.so.5.4"];
 
     private static readonly Lazy<nint> Loaded = new(Load);
 
-    /// <summary>Why scripts cannot run here; null: they can.</summary>
+    /// <summary>The reason why scripts cannot run on this system; null if they can.</summary>
     public static string? Problem => Loaded.Value != 0
         ? null
         : "ERR Scripts cannot run here, because no library of Lua 5.4 could be loaded; install the system's (lua5.4-libs on Alpine, liblua5.4-0 on Debian) and "

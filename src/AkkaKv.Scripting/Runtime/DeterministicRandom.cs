@@ -12,7 +12,7 @@ internal sealed class DeterministicRandom
 
     public void Seed(uint seed) => _state = ((ulong)seed << 16) | 0x330E;
 
-    /// <summary>The next 31 bits.</summary>
+    /// <summary>Returns the next 31 random bits.</summary>
     public uint Next()
     {
         _state = (_state * 0x5DEECE66D + 0xB) & Mask;

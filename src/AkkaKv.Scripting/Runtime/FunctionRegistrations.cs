@@ -5,13 +5,13 @@ using static AkkaKv.Scripting.Native.LuaNative;
 namespace AkkaKv.Scripting.Runtime;
 
 /// <summary>A function that a library has registered.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Reference">The reference to its Lua function.</param>
-/// <param name="Description">Its description, or null if the library gives none.</param>
-/// <param name="Flags">The flags that it declares.</param>
+/// <param name="Name">The registered function's name.</param>
+/// <param name="Reference">The Lua registry reference to the function's code.</param>
+/// <param name="Description">The function's description, or null if the library gives none.</param>
+/// <param name="Flags">The flags that the function declares.</param>
 public sealed record RegisteredFunction(string Name, int Reference, string? Description, ScriptFlags Flags);
 
-/// <summary>redis.register_function while a library is loaded.</summary>
+/// <summary>Collects the calls of redis.register_function while a library is being loaded.</summary>
 internal sealed class FunctionRegistrations
 {
     private List<RegisteredFunction>? _functions;
@@ -72,7 +72,7 @@ internal sealed class FunctionRegistrations
         PushNil(state);
         while (Next(state, 1) != 0)
         {
-            // The stack: table, callback, key, value.
+            // The Lua stack now holds: table, callback, key, value.
             if (Type(state, -2) == LuaType.Number)
             {
                 return "unknown argument given to redis.register_function";

@@ -19,7 +19,7 @@ internal static unsafe class HostFunctions
     /// <summary>The hook that Lua calls after a fixed number of instructions.</summary>
     public static nint Hook => (nint)(delegate* unmanaged[Cdecl]<nint, nint, void>)&OnTick;
 
-    /// <summary>Pushes the table of all functions.</summary>
+    /// <summary>Pushes the table of all host functions onto the Lua stack.</summary>
     public static void Push(nint state)
     {
         CreateTable(state, 0, 16);
@@ -54,7 +54,7 @@ internal static unsafe class HostFunctions
         ? ToNumber(state, index).ToString("g14", CultureInfo.InvariantCulture)
         : Encoding.Latin1.GetString(ToBytes(state, index));
 
-    /// <summary>Adds a function to the table on top.</summary>
+    /// <summary>Adds a host function to the table on top of the Lua stack.</summary>
     public static void Add(nint state, string name, delegate* unmanaged[Cdecl]<nint, int> function)
     {
         PushBytes(state, Encoding.ASCII.GetBytes(name));
@@ -141,7 +141,7 @@ internal static unsafe class HostFunctions
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int Call(nint state) => Guard(state, &CallBody);
 
-    /// <summary>Returns the reply's value; for an error nil and its table.</summary>
+    /// <summary>Runs a script's command call. Returns the reply to Lua, or nil and an error table if the command failed.</summary>
     private static int CallBody(LuaRuntime runtime, nint state)
     {
         int count = GetTop(state);

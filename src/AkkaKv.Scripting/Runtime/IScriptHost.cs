@@ -20,13 +20,13 @@ public interface IScriptHost
     /// <summary>Writes to the server's log; level 0 is debug, 3 a warning.</summary>
     void Log(int level, ReadOnlySpan<byte> message);
 
-    /// <summary>Replies come in this version of the protocol from now on: 2 or 3.</summary>
+    /// <summary>Sets the RESP version, 2 or 3, of the replies that the script gets from now on.</summary>
     void SetRespVersion(int version);
 
     /// <summary>Whether the effects of commands are propagated from now on: bit 0 to the append-only file, bit 1 to replicas.</summary>
     void SetReplication(int flags);
 
-    /// <summary>Whether the user who runs the script may run that command; null: there is no such command.</summary>
+    /// <summary>Whether the script's user may run the requested command; null if there is no such command.</summary>
     bool? MayRun(in Arguments request);
 
     /// <summary>Called regularly while a script runs. Returns a reason to abort it, or null to continue.</summary>

@@ -32,10 +32,10 @@ public sealed class LuaRuntime : IDisposable
     private GCHandle _self;
     private nint _state;
 
-    /// <summary>A fresh state.</summary>
-    /// <param name="host">The host that serves its scripts.</param>
-    /// <param name="version">REDIS_VERSION.</param>
-    /// <param name="versionNumber">REDIS_VERSION_NUM.</param>
+    /// <summary>Creates a new sandboxed Lua state.</summary>
+    /// <param name="host">The host that serves the runtime's scripts.</param>
+    /// <param name="version">The version text that scripts see as REDIS_VERSION.</param>
+    /// <param name="versionNumber">The version number that scripts see as REDIS_VERSION_NUM.</param>
     public unsafe LuaRuntime(IScriptHost host, string version, int versionNumber)
     {
         _host = host;
@@ -55,14 +55,14 @@ public sealed class LuaRuntime : IDisposable
         RunPrelude(version, versionNumber);
     }
 
-    /// <summary>The most memory in bytes that scripts may cause the state to take.</summary>
+    /// <summary>The memory limit of the Lua state while scripts run, in bytes.</summary>
     public long MemoryLimit
     {
         get => _allocator.LimitBytes;
         set => _allocator.LimitBytes = value;
     }
 
-    /// <summary>The memory that the state takes, in bytes.</summary>
+    /// <summary>The memory used by the Lua state, in bytes.</summary>
     public long UsedMemory => _allocator.UsedBytes;
 
     /// <summary>The registrations of the library that was loaded last.</summary>
@@ -97,9 +97,9 @@ public sealed class LuaRuntime : IDisposable
     }
 
     /// <summary>Compiles a script and returns a reference to it, or 0 with an error.</summary>
-    /// <param name="source">The text, Lua 5.1.</param>
+    /// <param name="source">The script's Lua 5.1 source.</param>
     /// <param name="chunkName">The name in error messages, such as <c>@user_script</c>.</param>
-    /// <param name="error">The reason of a refusal, with position.</param>
+    /// <param name="error">The compile error with its position; null on success.</param>
     /// <param name="mayTakeLong">Whether the script may run long and so must be monitored; see <see cref="RunScript"/>.</param>
     public int Compile(ReadOnlyMemory<byte> source, string chunkName, out string? error, out bool mayTakeLong)
     {
@@ -114,7 +114,7 @@ public sealed class LuaRuntime : IDisposable
     /// <param name="reference">The reference from <see cref="Compile"/>.</param>
     /// <param name="arguments">The request, with <paramref name="keyCount"/> keys from <paramref name="firstKey"/> on, followed by the other arguments.</param>
     /// <param name="firstKey">The first key's index.</param>
-    /// <param name="keyCount">How many keys there are.</param>
+    /// <param name="keyCount">The number of keys passed to the script.</param>
     /// <param name="isWatched">Whether the host is asked regularly if the script may continue. This costs a check on every instruction.</param>
     public ScriptResult RunScript(int reference, in Arguments arguments, int firstKey, int keyCount, bool isWatched)
     {
@@ -176,7 +176,7 @@ public sealed class LuaRuntime : IDisposable
         return isCounted && reply.ErrorCount > errorsBefore;
     }
 
-    /// <summary>Forgets the value that the last run left.</summary>
+    /// <summary>Discards the result that the last script left on the Lua stack.</summary>
     public void DropValue() => SetTop(_state, 0);
 
     /// <summary>Frees what no script can reach any more.</summary>
@@ -251,7 +251,7 @@ public sealed class LuaRuntime : IDisposable
         RawGetIndex(_state, RegistryIndex, reference);
     }
 
-    /// <summary>The random numbers of scripts.</summary>
+    /// <summary>The random number generator for scripts.</summary>
     internal DeterministicRandom Random { get; } = new();
 
     private void PushTable(in Arguments arguments, int first, int count)

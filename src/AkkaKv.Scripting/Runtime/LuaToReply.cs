@@ -14,7 +14,7 @@ internal readonly struct LuaToReply(nint state, ReplyWriter reply, int scriptRes
     /// <summary>How deep tables may be nested in a reply; the text of the refusal is Redis's, which stops at a similar depth.</summary>
     private const int DepthMax = 2000;
 
-    /// <summary>Writes the value on top of the stack and pops it.</summary>
+    /// <summary>Pops the value on top of the Lua stack and writes it as a reply.</summary>
     public void Write() => Write(0);
 
     private void Write(int depth)
@@ -111,7 +111,7 @@ internal readonly struct LuaToReply(nint state, ReplyWriter reply, int scriptRes
         }
     }
 
-    /// <summary>Pushes a field of the table on top if it has that type.</summary>
+    /// <summary>Pushes a field of the table on top of the Lua stack, if the field has the given type.</summary>
     private bool PushField(ReadOnlySpan<byte> name, LuaType type)
     {
         PushBytes(state, name);
@@ -213,7 +213,7 @@ internal readonly struct LuaToReply(nint state, ReplyWriter reply, int scriptRes
 
     private void WriteArray(int depth)
     {
-        // The length first, so that no gap is needed in the output.
+        // Count the array's elements first, so that the output needs no placeholder for the length.
         long count = 0;
         while (RawGetIndex(state, -1, count + 1) != LuaType.Nil)
         {

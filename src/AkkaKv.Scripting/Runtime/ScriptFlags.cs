@@ -6,22 +6,22 @@ namespace AkkaKv.Scripting.Runtime;
 [Flags]
 public enum ScriptFlags
 {
-    /// <summary>No flags.</summary>
+    /// <summary>The script declares no flags.</summary>
     None = 0,
 
-    /// <summary>It does not write.</summary>
+    /// <summary>The script does not write.</summary>
     NoWrites = 1,
 
-    /// <summary>It may run when memory is short.</summary>
+    /// <summary>The script may run when the server is out of memory.</summary>
     AllowOutOfMemory = 2,
 
-    /// <summary>It may run on a replica that has lost its master.</summary>
+    /// <summary>The script may run on a replica that has lost its master.</summary>
     AllowStale = 4,
 
-    /// <summary>It must not run in a cluster.</summary>
+    /// <summary>The script must not run in a cluster.</summary>
     NoCluster = 8,
 
-    /// <summary>It may use keys of several slots.</summary>
+    /// <summary>The script may use keys of several slots.</summary>
     AllowCrossSlotKeys = 16,
 
     /// <summary>The script has no shebang, so the rules from before Redis 7 apply.</summary>

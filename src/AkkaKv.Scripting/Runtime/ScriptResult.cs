@@ -12,6 +12,6 @@ public readonly record struct ScriptResult
     /// <summary>The line in which the error happened.</summary>
     public long Line { get; init; }
 
-    /// <summary>The error is a command's and was counted when the command failed.</summary>
+    /// <summary>Whether the script's error came from a command, and so was already counted when that command failed.</summary>
     public bool IsCounted { get; init; }
 }

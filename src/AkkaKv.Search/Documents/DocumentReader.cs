@@ -26,7 +26,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     private const int ValueOverheadBytes = 64;
     private const int LookupUnits = 8;
 
-    // About two milliseconds. The document's size adds the steps for a few passes over it.
+    // The base budget for JSON path evaluation, about two milliseconds. Steps for a few passes over the document are added.
     private const int PathStepsBase = 1 << 16;
     private const int PrintedBytesPerPathStep = 8;
 

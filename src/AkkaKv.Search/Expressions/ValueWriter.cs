@@ -12,13 +12,13 @@ internal sealed class ValueWriter
     private int _start;
     private int _end;
 
-    /// <summary>The piece that is being built.</summary>
+    /// <summary>The bytes of the text or encoded values currently being built.</summary>
     public ReadOnlySpan<byte> Pending => _array.AsSpan(_start, _end - _start);
 
     /// <summary>The bytes that <see cref="Encode(in Value)"/> writes at most.</summary>
     public static int SizeOf(in Value value) => 1 + sizeof(double) + value.Length;
 
-    /// <summary>Adds <paramref name="length"/> bytes to the piece, which the caller fills.</summary>
+    /// <summary>Appends <paramref name="length"/> bytes to the text being built, for the caller to fill.</summary>
     public Span<byte> Take(int length)
     {
         if (length > _array.Length - _end)
@@ -35,7 +35,7 @@ internal sealed class ValueWriter
 
     public void Append(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Take(bytes.Length));
 
-    /// <summary>Equal values get equal bytes, so groups and sets can be keyed by them.</summary>
+    /// <summary>Appends a value's encoding. Equal values get equal bytes, so the encoding can serve as the key of a group or set.</summary>
     public void Encode(in Value value)
     {
         Take(1)[0] = (byte)value.Kind;
@@ -64,7 +64,7 @@ internal sealed class ValueWriter
         }
     }
 
-    /// <summary>Ends the piece, and returns it as a text.</summary>
+    /// <summary>Ends the text being built, and returns it as a value.</summary>
     public Value Finish()
     {
         Value text = Value.OfText(_array, _start, _end - _start);
@@ -72,7 +72,7 @@ internal sealed class ValueWriter
         return text;
     }
 
-    /// <summary>A piece that is a copy of <paramref name="text"/>.</summary>
+    /// <summary>Copies <paramref name="text"/> into the buffer and returns it as a text value.</summary>
     public Value Copy(ReadOnlySpan<byte> text)
     {
         Append(text);

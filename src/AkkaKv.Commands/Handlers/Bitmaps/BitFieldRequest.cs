@@ -8,13 +8,13 @@ namespace AkkaKv.Commands.Handlers.Bitmaps;
 /// <summary>What one operation of BITFIELD does.</summary>
 internal enum BitFieldAction
 {
-    /// <summary>GET: read.</summary>
+    /// <summary>BITFIELD's GET, which reads a field.</summary>
     Get,
 
-    /// <summary>SET: write, answer the old value.</summary>
+    /// <summary>BITFIELD's SET, which writes a field and replies with the old value.</summary>
     Set,
 
-    /// <summary>INCRBY: add, answer the new value.</summary>
+    /// <summary>BITFIELD's INCRBY, which adds to a field and replies with the new value.</summary>
     Increment,
 }
 
@@ -30,13 +30,13 @@ internal sealed class BitFieldRequest
     {
     }
 
-    /// <summary>The operations in their order.</summary>
+    /// <summary>The BITFIELD operations in request order.</summary>
     public List<BitFieldStep> Steps { get; } = [];
 
     /// <summary>The highest bit offset that any operation writes; -1 if none writes.</summary>
     public long LastWrittenBit { get; private set; } = -1;
 
-    /// <summary>Parses the arguments. On failure, writes the error and returns false.</summary>
+    /// <summary>Parses BITFIELD's arguments. On failure, writes the error and returns false.</summary>
     public static bool TryParse(CommandContext context, out BitFieldRequest request)
     {
         request = new BitFieldRequest();

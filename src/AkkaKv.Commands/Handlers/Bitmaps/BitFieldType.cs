@@ -5,26 +5,26 @@ namespace AkkaKv.Commands.Handlers.Bitmaps;
 /// <summary>What BITFIELD does when a result does not fit its type.</summary>
 public enum OverflowPolicy
 {
-    /// <summary>Keep the low bits (the default).</summary>
+    /// <summary>OVERFLOW WRAP, the default: an overflowing result keeps its low bits.</summary>
     Wrap,
 
-    /// <summary>Keep the nearest value of the type.</summary>
+    /// <summary>OVERFLOW SAT: an overflowing result becomes the type's minimum or maximum.</summary>
     Saturate,
 
-    /// <summary>Write nothing and answer null.</summary>
+    /// <summary>OVERFLOW FAIL: an overflowing result is not written, and the reply is null.</summary>
     Fail,
 }
 
 /// <summary>An integer type of BITFIELD: i1 to i64, u1 to u63. Sixty-four unsigned bits do not fit a RESP integer.</summary>
 /// <param name="Signed">Whether the highest bit is the sign (two's complement).</param>
-/// <param name="Bits">The width, 1 to 64.</param>
+/// <param name="Bits">The bit field's width, 1 to 64 bits.</param>
 public readonly record struct BitFieldType(bool Signed, int Bits)
 {
     private Int128 Highest => Signed ? (Int128.One << (Bits - 1)) - 1 : (Int128.One << Bits) - 1;
 
     private Int128 Lowest => Signed ? -(Int128.One << (Bits - 1)) : 0;
 
-    /// <summary>Reads "i16", "u8".</summary>
+    /// <summary>Parses a bit field type such as "i16" or "u8".</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out BitFieldType type)
     {
         type = default;

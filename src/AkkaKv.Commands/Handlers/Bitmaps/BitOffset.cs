@@ -12,10 +12,10 @@ public static class BitOffset
     /// Parses a bit offset. Returns false if it is not an integer, is negative, or lies at or beyond <paramref name="sizeLimit"/> bytes (proto-max-bulk-len),
     /// so that no memory is allocated for a value too large to send.
     /// </summary>
-    /// <param name="text">The argument as sent.</param>
+    /// <param name="text">The bit offset argument as the client sent it.</param>
     /// <param name="fieldBits">The width that "#n" multiplies; 0 where "#n" is not allowed.</param>
-    /// <param name="sizeLimit">The longest value in bytes.</param>
-    /// <param name="offset">The offset in bits.</param>
+    /// <param name="sizeLimit">The maximum value length in bytes.</param>
+    /// <param name="offset">The parsed offset in bits.</param>
     public static bool TryParse(ReadOnlySpan<byte> text, int fieldBits, long sizeLimit, out long offset)
     {
         bool inFields = fieldBits > 0 && !text.IsEmpty && text[0] == '#';

@@ -12,7 +12,7 @@ internal static class BitOpCommand
     private const int FirstSource = 3;
     private const int BlockLength = 16 * 1024;
 
-    /// <summary>Runs the command.</summary>
+    /// <summary>Runs BITOP.</summary>
     public static void Run(CommandContext context)
     {
         if (!TryParseOperation(context.Args[1], out BitwiseOperation operation))
@@ -110,7 +110,7 @@ internal static class BitOpCommand
         }
     }
 
-    /// <summary>Works a block at a time, so that it needs no second buffer as long as the result.</summary>
+    /// <summary>Computes BITOP ONE a block at a time, so that no second buffer of the result's length is needed.</summary>
     private static void CombineOne(CommandContext context, Span<byte> result)
     {
         Span<byte> seen = stackalloc byte[BlockLength];

@@ -28,7 +28,7 @@ public static class BitRange
             + BitOperations.PopCount((uint)(value[lastByte] & tailMask & 0xFF));
     }
 
-    /// <summary>How many bits are set in all of <paramref name="value"/>. Four counters keep the processor's units busy.</summary>
+    /// <summary>Counts the set bits in <paramref name="value"/>, using four independent counters for instruction-level parallelism.</summary>
     public static long CountAll(ReadOnlySpan<byte> value)
     {
         ReadOnlySpan<ulong> words = MemoryMarshal.Cast<byte, ulong>(value);

@@ -15,7 +15,7 @@ public enum BitwiseOperation
     /// <summary>A bit is set where it is set in an odd number of sources.</summary>
     Xor,
 
-    /// <summary>The one source, inverted.</summary>
+    /// <summary>The single source with every bit inverted.</summary>
     Not,
 
     /// <summary>A bit is set where it is set in the first source and in none of the others.</summary>

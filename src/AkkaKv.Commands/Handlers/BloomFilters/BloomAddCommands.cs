@@ -130,7 +130,7 @@ internal static class BloomAddCommands
         return true;
     }
 
-    /// <summary>A replica must not get the items that were refused: it might have memory for them.</summary>
+    /// <summary>Signals a Bloom filter's change and propagates it without the refused items, for which a replica might have memory.</summary>
     private static void Changed(CommandContext context, bool isRewritten, int first, int end)
     {
         context.SignalModified(context.Args[1]);

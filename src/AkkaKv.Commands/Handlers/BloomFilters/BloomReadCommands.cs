@@ -85,7 +85,7 @@ internal static class BloomReadCommands
         }
     }
 
-    /// <summary>As in Redis, a key of another type has no items and causes no error.</summary>
+    /// <summary>Replies whether a Bloom filter contains each item. As in Redis, a key of another type has no items and causes no error.</summary>
     private static void ReplyForItems(CommandContext context)
     {
         Arguments args = context.Args;

@@ -19,10 +19,10 @@ internal struct BloomRequest
     private long? _expansion;
     private bool _isNonScaling;
 
-    /// <summary>NOCREATE.</summary>
+    /// <summary>NOCREATE: a missing Bloom filter is not created.</summary>
     public bool MustExist { get; private set; }
 
-    /// <summary>Reads the arguments of BF.RESERVE. False: the error is written.</summary>
+    /// <summary>Parses the arguments of BF.RESERVE. On failure, writes the error and returns false.</summary>
     public bool TryReadReserve(CommandContext context)
     {
         Arguments args = context.Args;
@@ -53,13 +53,13 @@ internal struct BloomRequest
         }
 
         (_errorRate, _capacity) = (errorRate, capacity);
-        // Redis takes the first argument with that text, even the key, and ignores words that it does not know.
+        // Redis finds NONSCALING in any argument, even the key, and ignores unknown words.
         _isNonScaling = context.IndexOfWord(1, "NONSCALING"u8) >= 0;
         int option = context.IndexOfWord(1, "EXPANSION"u8);
         return option < 0 || TryReadExpansion(context, option + 1);
     }
 
-    /// <summary>Reads the options of BF.INSERT. False: the error is written.</summary>
+    /// <summary>Parses the options of BF.INSERT. On failure, writes the error and returns false.</summary>
     public bool TryReadInsert(CommandContext context, out int firstItem)
     {
         Arguments args = context.Args;
@@ -114,7 +114,7 @@ internal struct BloomRequest
         return false;
     }
 
-    /// <summary>Creates the filter at the command's key, which is missing. False: the error is written.</summary>
+    /// <summary>Creates a Bloom filter at the command's key, which must be missing. On failure, writes the error and returns false.</summary>
     public readonly bool TryCreate(CommandContext context, out BloomEditor filter)
     {
         ServerSettings settings = context.Settings;

@@ -88,7 +88,7 @@ internal static class SubscriptionCommands
         reply.Muted = context.Session.IsMuted;
     }
 
-    /// <summary>Confirmations are messages, which CLIENT REPLY OFF does not suppress.</summary>
+    /// <summary>Begins a subscription confirmation. It is a pub/sub message, so CLIENT REPLY OFF does not suppress it.</summary>
     private static ReplyWriter BeginConfirmation(CommandContext context, ReadOnlySpan<byte> kind)
     {
         ReplyWriter reply = context.Reply;

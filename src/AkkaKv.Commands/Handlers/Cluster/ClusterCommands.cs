@@ -173,7 +173,7 @@ internal static class ClusterCommands
         }
     }
 
-    /// <summary>The sentinels judge whether a node is down; no node reports another.</summary>
+    /// <summary>CLUSTER COUNT-FAILURE-REPORTS. Nodes never report each other's failures; the sentinels decide whether a node is down.</summary>
     public static void CountFailureReports(CommandContext context)
     {
         if (Find(context) is not null)

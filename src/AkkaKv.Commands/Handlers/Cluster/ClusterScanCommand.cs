@@ -8,9 +8,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>
-/// CLUSTERSCAN. The gates have treated the cursor as a key, so this node serves its slot; <see cref="ClusterCursor"/> says why no key is missed.
-/// </summary>
+/// <summary>CLUSTERSCAN. The cursor was routed like a key, so this node serves the cursor's slot. <see cref="ClusterCursor"/> explains why no key is missed.</summary>
 internal static class ClusterScanCommand
 {
     private const long DefaultCount = 10;

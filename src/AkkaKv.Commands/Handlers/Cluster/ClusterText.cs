@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 internal static class ClusterText
 {
     /// <summary>CLUSTER INFO. There is no cluster bus, so its counters are zero.</summary>
-    /// <param name="cluster">The cluster.</param>
+    /// <param name="cluster">The cluster state to describe.</param>
     /// <param name="stopsAtGap">Whether all shards stop serving while any shard has no master.</param>
     public static string Info(ClusterState cluster, bool stopsAtGap)
     {

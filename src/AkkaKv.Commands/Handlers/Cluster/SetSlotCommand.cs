@@ -16,7 +16,7 @@ internal static class SetSlotCommand
 {
     public static void Run(CommandContext context)
     {
-        // Valkey replicates a slot's state with this command. It changes no key.
+        // Valkey replicates a slot's state with CLUSTER SETSLOT, which changes no key.
         if (context.IsFromMaster)
         {
             context.Reply.Ok();

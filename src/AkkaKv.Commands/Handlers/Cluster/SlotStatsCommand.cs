@@ -132,7 +132,7 @@ internal static class SlotStatsCommand
         return query;
     }
 
-    /// <param name="Name">Its field in the reply.</param>
+    /// <param name="Name">The metric's field name in the reply.</param>
     /// <param name="Needs">The statistics that must be enabled for this metric.</param>
     /// <param name="Read">Computes the value from the engine, the memory usage per slot, and the slot number.</param>
     private sealed record Metric(string Name, SlotMetrics Needs, Func<CommandEngine, long[], int, long> Read);

@@ -169,7 +169,7 @@ internal static class ClientCommands
         }
         else if (context.IsWord(2, "OFF"u8))
         {
-            // Takes effect at once, because it also applies to the rest of a transaction.
+            // CLIENT REPLY OFF takes effect at once, because it also applies to the rest of a transaction.
             session.ReplyMode = ReplyMode.Off;
             session.Reply.Muted = true;
         }
@@ -186,7 +186,7 @@ internal static class ClientCommands
         }
     }
 
-    /// <summary>Redis's form with ID keeps the order of the ids, and has errors of its own.</summary>
+    /// <summary>Whether the request is Redis's CLIENT LIST ID form, which keeps the order of the ids and has its own errors.</summary>
     private static bool ListsOnlyIds(CommandContext context)
     {
         bool isOnlyIds = context.Args.Count > 3 && context.IsWord(2, "ID"u8);

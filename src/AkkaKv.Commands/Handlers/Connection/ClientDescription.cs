@@ -11,9 +11,9 @@ namespace AkkaKv.Commands.Handlers.Connection;
 internal static class ClientDescription
 {
     /// <summary>Appends a connection's line, without the line break.</summary>
-    /// <param name="text">The text to append to.</param>
-    /// <param name="session">The connection.</param>
-    /// <param name="nowMs">Unix milliseconds.</param>
+    /// <param name="text">The builder that receives the connection's line.</param>
+    /// <param name="session">The connection to describe.</param>
+    /// <param name="nowMs">The current time in Unix milliseconds.</param>
     /// <param name="running">The connection's running request, or default if there is none.</param>
     /// <param name="asRedis8">Whether the fields of Redis 8.8 are added.</param>
     public static void Append(StringBuilder text, ClientSession session, long nowMs, in Arguments running = default, bool asRedis8 = false)
@@ -47,7 +47,7 @@ internal static class ClientDescription
         }
     }
 
-    /// <summary>A request occupies memory while it runs, is blocked or is postponed.</summary>
+    /// <summary>The bytes held by a connection's request, which occupies memory while it runs, is blocked or is postponed.</summary>
     private static long ArgumentBytes(ClientSession session, in Arguments running) => session.Blocked switch
     {
         BlockedOnKeys waiting => waiting.Request.View.TotalLength,
@@ -55,7 +55,7 @@ internal static class ClientDescription
         _ => running.TotalLength,
     };
 
-    /// <summary>Most requests of a router's client come on other connections.</summary>
+    /// <summary>A connection's last command. For a router's client it is usually the one that the router reported, because most of that client's requests use other connections.</summary>
     private static CommandRow? LastCommand(ClientSession session, in Arguments running) =>
         session is { Router: not null, Blocked: null } && running.Count == 0 && (session.ReportedCommand is not null || session.LastCommand?.Name == "routed")
             ? session.ReportedCommand
@@ -63,7 +63,7 @@ internal static class ClientDescription
 
     private static long Seconds(long milliseconds) => Math.Max(0, milliseconds) / 1000;
 
-    /// <summary>The letters of the field <c>flags</c>.</summary>
+    /// <summary>The flag letters of a connection in CLIENT LIST.</summary>
     public static string Flags(ClientSession session, bool showsReadOnly)
     {
         var flags = new StringBuilder();

@@ -37,7 +37,7 @@ internal sealed class ClientFilter
     public static bool IsName(ReadOnlySpan<byte> word) => FindName(word) is not null;
 
     /// <summary>Reads the filters of the running command; null after an error reply.</summary>
-    /// <param name="context">The command.</param>
+    /// <param name="context">The running CLIENT KILL or CLIENT LIST command.</param>
     /// <param name="skipsOwn">The default for SKIPME.</param>
     public static ClientFilter? Read(CommandContext context, bool skipsOwn)
     {

@@ -87,7 +87,7 @@ internal static class ClientPauseCommands
         context.Reply.Integer(1);
     }
 
-    /// <summary>Reads a timeout in milliseconds in the way all waiting commands do.</summary>
+    /// <summary>Parses a timeout in milliseconds by the rules of all blocking commands.</summary>
     public static bool TryReadTimeout(CommandContext context, int index, out long timeoutMs)
     {
         if (!DecimalNumber.TryParse(context.Args[index], out timeoutMs))

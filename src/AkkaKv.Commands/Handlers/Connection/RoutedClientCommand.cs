@@ -12,7 +12,7 @@ internal static class RoutedClientCommand
 
     public static void Run(CommandContext context)
     {
-        // A router keeps its clients from sending this command, but does not know the names of rename-command.
+        // A router blocks CLIENT ROUTED from its clients, but would not recognize it under a name from rename-command.
         if (!context.IsWord(0, "CLIENT"u8))
         {
             context.Reply.Error(ErrorText.Syntax);
@@ -49,8 +49,7 @@ internal static class RoutedClientCommand
             return;
         }
 
-        // Set before the rename, which fails if the client's broken connection still holds the id. The router then continues without the id, but relies on the
-        // other effects.
+        // Mark the session as routed before changing its id, which fails if the client's broken connection still holds the id. The router then continues without the id, but relies on the other effects.
         context.Session.IsRouted = true;
 
         // The client's writes on other connections came before this request.

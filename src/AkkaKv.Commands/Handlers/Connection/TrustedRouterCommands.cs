@@ -21,7 +21,7 @@ internal static class TrustedRouterCommands
 {
     private const int FirstArgument = 3;
 
-    /// <summary>Runs the request. Returns false if it is not one of these forms.</summary>
+    /// <summary>Runs a CLIENT ROUTED subcommand that is reserved for trusted routers. Returns false for any other request.</summary>
     public static bool TryRun(CommandContext context, RouterLink link)
     {
         int count = context.Args.Count - FirstArgument;
@@ -88,7 +88,7 @@ internal static class TrustedRouterCommands
         context.Reply.Ok();
     }
 
-    /// <summary>WHOAMI: the user's name and whether it has a password, or null before a login.</summary>
+    /// <summary>CLIENT ROUTED WHOAMI: replies with the user's name and whether it has a password, or null before a login.</summary>
     private static void ReplyWithUser(CommandContext context)
     {
         if (IsWaitingForUsers(context))
@@ -141,7 +141,7 @@ internal static class TrustedRouterCommands
         }
     }
 
-    /// <summary>CHECK command: OK if the connection's user may run it.</summary>
+    /// <summary>CLIENT ROUTED CHECK command: replies OK if the connection's user may run the command.</summary>
     private static void Check(CommandContext context)
     {
         Arguments request = context.Args.From(FirstArgument);

@@ -33,7 +33,7 @@ internal static class CountMinCommands
             return;
         }
 
-        // In single precision, as in Redis: sketches can only be merged if their dimensions agree.
+        // Compute the sketch's dimensions in single precision, as Redis does: sketches can be merged only if their dimensions agree.
         long width = (long)Math.Ceiling(2 / error);
         long depth = (long)MathF.Ceiling(MathF.Log10((float)probability) / MathF.Log10(0.5f));
         if (TryCreate(context, width, depth))
@@ -72,7 +72,7 @@ internal static class CountMinCommands
             _ = DecimalNumber.TryParse(args[index + 1], out long increment);
             uint estimate = sketch.Add(args[index], increment);
 
-            // The item was still counted, and a replica would treat an error as divergence.
+            // A replica reports no overflow: the item was still counted, and an error would count as divergence from the master.
             if (context.Require(estimate != uint.MaxValue || context.IsReplicated, "CMS: INCRBY overflow"u8))
             {
                 context.Reply.Integer(estimate);

@@ -12,7 +12,7 @@ internal static class ProbabilisticFilterHelpers
 
     public static ReadOnlySpan<byte> UnknownArgument => "Unknown argument received"u8;
 
-    /// <summary>The filter of the command's key, for reading. False: there is none, and the error is written.</summary>
+    /// <summary>Looks up the filter at the command's key for reading. If there is none, writes the error and returns false.</summary>
     public static bool TryReadExisting(CommandContext context, DataType type, out Entry entry) =>
         context.TryRead(context.Args[1], type, out entry) && (entry.Exists || Refuse(context, NotFound));
 
@@ -65,7 +65,7 @@ internal static class ProbabilisticFilterHelpers
         context.Reply.Bulk(chunk);
     }
 
-    /// <summary>Answers SCANDUMP of position 0.</summary>
+    /// <summary>Replies to SCANDUMP at position 0 with the filter's header.</summary>
     public static void ReplyHeader(CommandContext context, ReadOnlySpan<byte> header)
     {
         context.Reply.Array(2);

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Geo;
 /// <summary>Reads coordinates, distances and units; each writes the error itself when it returns false.</summary>
 internal static class GeoArguments
 {
-    /// <summary>Longitude and latitude, in two arguments.</summary>
+    /// <summary>Parses a longitude and a latitude from two arguments.</summary>
     public static bool TryReadPoint(this CommandContext context, int index, out GeoPoint point)
     {
         point = default;
@@ -43,7 +43,7 @@ internal static class GeoArguments
         return metres != 0;
     }
 
-    /// <summary>A radius and its unit.</summary>
+    /// <summary>Parses a search circle's radius and unit.</summary>
     public static bool TryReadCircle(this CommandContext context, int index, ref GeoShape shape)
     {
         if (!context.TryParseDouble(index, out double radius))
@@ -67,7 +67,7 @@ internal static class GeoArguments
         return true;
     }
 
-    /// <summary>Width, height and their unit.</summary>
+    /// <summary>Parses a search box's width, height and unit.</summary>
     public static bool TryReadBox(this CommandContext context, int index, ref GeoShape shape)
     {
         if (!context.TryParseDouble(index, out double width))
@@ -97,7 +97,7 @@ internal static class GeoArguments
         return true;
     }
 
-    /// <summary>The number of vertices and their coordinates.</summary>
+    /// <summary>Parses a search polygon's vertex count and coordinates.</summary>
     public static bool TryReadPolygon(this CommandContext context, int index, ref GeoShape shape, out int vertexCount)
     {
         vertexCount = 0;

@@ -18,7 +18,7 @@ internal sealed class GeoPolygon
         Center = MeanDirection(vertices);
     }
 
-    /// <summary>The smallest box around the vertices.</summary>
+    /// <summary>The polygon's bounding box.</summary>
     public GeoBounds Bounds { get; }
 
     /// <summary>The point that distances are measured from.</summary>

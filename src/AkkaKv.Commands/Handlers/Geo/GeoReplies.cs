@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Handlers.Geo;
 /// <summary>Writes distances and coordinates.</summary>
 internal static class GeoReplies
 {
-    // Enough for any double with 17 decimals.
+    // A buffer size that holds any double with 17 decimals.
     private const int TextMax = 400;
     private const int DistanceScale = 10_000;
     private const byte DistanceDecimals = 4;
@@ -33,7 +33,7 @@ internal static class GeoReplies
         reply.Bulk(text[..(length + decimals)]);
     }
 
-    /// <summary>Longitude and latitude, each with up to 17 decimals or in its shortest form.</summary>
+    /// <summary>Writes a longitude and a latitude, each with up to 17 decimals or in its shortest form.</summary>
     public static void Point(this ReplyWriter reply, GeoPoint point)
     {
         reply.Array(2);

@@ -16,11 +16,11 @@ internal enum GeoSearchForm
     /// <summary>GEOSEARCH: all parameters are given by keywords.</summary>
     Search,
 
-    /// <summary>GEOSEARCHSTORE: the destination first.</summary>
+    /// <summary>The syntax of GEOSEARCHSTORE: like GEOSEARCH, with the destination key first.</summary>
     SearchStore,
 }
 
-/// <summary>The order of the results.</summary>
+/// <summary>The sort order of geo search results.</summary>
 internal enum GeoOrder
 {
     None,
@@ -47,7 +47,7 @@ internal sealed class GeoSearchRequest
         Entry = entry;
     }
 
-    /// <summary>The key that is searched; it may be missing.</summary>
+    /// <summary>The entry of the searched key, which may be missing.</summary>
     public Entry Entry { get; }
 
     /// <summary>The area to search.</summary>
@@ -59,22 +59,22 @@ internal sealed class GeoSearchRequest
     /// <summary>Whether distances are stored as scores.</summary>
     public bool StoresDistance { get; private set; }
 
-    /// <summary>WITHDIST.</summary>
+    /// <summary>WITHDIST: the reply includes each match's distance.</summary>
     public bool WithDistance { get; private set; }
 
-    /// <summary>WITHHASH.</summary>
+    /// <summary>WITHHASH: the reply includes each match's geohash.</summary>
     public bool WithHash { get; private set; }
 
-    /// <summary>WITHCOORD.</summary>
+    /// <summary>WITHCOORD: the reply includes each match's coordinates.</summary>
     public bool WithPoint { get; private set; }
 
     /// <summary>ANY: the search ends as soon as it has enough results.</summary>
     public bool IsAny { get; private set; }
 
-    /// <summary>COUNT; 0: all.</summary>
+    /// <summary>The maximum number of matches, from COUNT; 0 for all.</summary>
     public long Count { get; private set; }
 
-    /// <summary>ASC and DESC.</summary>
+    /// <summary>The order of the matches by distance, from ASC or DESC.</summary>
     public GeoOrder Order { get; private set; }
 
     private bool IsSearch => _form is GeoSearchForm.Search or GeoSearchForm.SearchStore;

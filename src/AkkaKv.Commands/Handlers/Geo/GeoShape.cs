@@ -4,10 +4,10 @@ namespace AkkaKv.Commands.Handlers.Geo;
 
 /// <summary>The search area: a circle, a box aligned with meridians and parallels, or a polygon.</summary>
 /// <param name="Center">The center of the area.</param>
-/// <param name="Width">The radius of a circle, the width of a box; in units.</param>
+/// <param name="Width">A circle's radius or a box's width, in the request's distance unit.</param>
 /// <param name="Height">The height of a box; unused for a circle.</param>
-/// <param name="IsBox">Whether it is a box.</param>
-/// <param name="Unit">Metres per unit.</param>
+/// <param name="IsBox">Whether the search area is a box.</param>
+/// <param name="Unit">The length of the request's distance unit in metres.</param>
 internal readonly record struct GeoShape(GeoPoint Center, double Width, double Height, bool IsBox, double Unit)
 {
     private const double MercatorMax = 20037726.37;

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// </summary>
 internal sealed class ChangedFields(CommandContext context)
 {
-    /// <summary>A buffer for more positions than this is not kept for the next command.</summary>
+    /// <summary>The largest buffer of field positions that is kept for the next command.</summary>
     private const int KeptMax = 4096;
 
     /// <summary>A time in the year 3084, which every server accepts for a field.</summary>
@@ -30,7 +30,7 @@ internal sealed class ChangedFields(CommandContext context)
         return this;
     }
 
-    /// <summary>Begins with the one field of a command.</summary>
+    /// <summary>Starts recording for a command that changes only the hash field at the given argument.</summary>
     public ChangedFields Only(int argument)
     {
         Begin().Add(argument);
@@ -39,7 +39,7 @@ internal sealed class ChangedFields(CommandContext context)
 
     public void Add(int argument) => _arguments.Add(argument);
 
-    /// <summary>Publishes a hash event, with the fields on the channels that name fields.</summary>
+    /// <summary>Publishes a hash keyspace event; the field-level channels also get the changed fields' names.</summary>
     public void Notify(ReadOnlySpan<byte> name)
     {
         ReadOnlySpan<byte> key = context.Args[1];

@@ -13,7 +13,7 @@ internal readonly record struct FieldExpireRequest(ExpiryConditions Conditions, 
     private const int FirstOption = 3;
     private const string NoCount = "ERR Parameter `numFields` should be greater than 0";
 
-    /// <summary>On failure the error is written and false returned.</summary>
+    /// <summary>Parses the conditions and fields of an HEXPIRE family command. On failure, writes the error and returns false.</summary>
     public static bool TryRead(CommandContext context, out FieldExpireRequest request)
     {
         if (Parse(context, out request) is not { } error)

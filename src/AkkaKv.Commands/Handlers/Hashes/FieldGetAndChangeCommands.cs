@@ -64,7 +64,7 @@ internal static class FieldGetAndChangeCommands
         }
     }
 
-    /// <summary>Returns how many fields it has removed.</summary>
+    /// <summary>Replies with the values of the named hash fields, removes those fields, and returns how many were removed.</summary>
     private static int ReplyAndRemove(CommandContext context, Entry entry, int first, int end)
     {
         ChangedFields changed = context.ChangedFields.Begin();

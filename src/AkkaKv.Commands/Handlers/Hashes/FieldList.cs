@@ -9,7 +9,7 @@ internal static class FieldList
     public const string NoCount = "ERR Number of fields must be a positive integer";
 
     /// <summary>Parses FIELDS and the count. On failure, writes the error and returns false.</summary>
-    /// <param name="context">The command.</param>
+    /// <param name="context">The running hash command.</param>
     /// <param name="at">The argument index of FIELDS.</param>
     /// <param name="noCount">The error for a count that is not an integer or is below 1.</param>
     /// <param name="first">The argument index of the first field.</param>
@@ -17,7 +17,7 @@ internal static class FieldList
     {
         first = at + 2;
 
-        // Valkey takes any word here, and propagates it.
+        // Valkey accepts any word instead of FIELDS, and propagates that word.
         if (!context.IsWord(at, "FIELDS"u8) && !context.IsReplicated)
         {
             context.Reply.Error("ERR Mandatory argument FIELDS is missing or not at the right position"u8);

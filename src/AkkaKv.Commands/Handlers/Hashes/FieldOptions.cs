@@ -7,13 +7,13 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// <summary>HSETEX's condition on the existence of the key or the fields.</summary>
 internal enum ExistenceCondition
 {
-    /// <summary>No condition.</summary>
+    /// <summary>HSETEX has no existence condition.</summary>
     Any,
 
-    /// <summary>NX or FNX.</summary>
+    /// <summary>NX or FNX: the key or the fields must not exist.</summary>
     Absent,
 
-    /// <summary>XX or FXX.</summary>
+    /// <summary>XX or FXX: the key or the fields must exist.</summary>
     Present,
 }
 
@@ -30,16 +30,16 @@ internal struct FieldOptions
     /// <summary>The argument index after the last field or value.</summary>
     public int End { get; private set; }
 
-    /// <summary>Unix milliseconds, or <see cref="Database.NoExpiry"/> if no time was given.</summary>
+    /// <summary>The fields' expiry time in Unix milliseconds, or <see cref="Database.NoExpiry"/> if none was given.</summary>
     public long ExpireAtMs { get; private set; }
 
-    /// <summary>HSETEX's KEEPTTL.</summary>
+    /// <summary>HSETEX's KEEPTTL: the fields keep their expiry times.</summary>
     public bool KeepsExpiry { get; private set; }
 
-    /// <summary>HGETEX's PERSIST.</summary>
+    /// <summary>HGETEX's PERSIST: the fields lose their expiry times.</summary>
     public bool Persists { get; private set; }
 
-    /// <summary>Valkey's NX and XX.</summary>
+    /// <summary>The condition on the key's existence, from Valkey's NX or XX.</summary>
     public ExistenceCondition OfKey { get; private set; }
 
     /// <summary>FNX and FXX, which must hold for all fields.</summary>

@@ -25,7 +25,7 @@ internal static class FieldReadCommands
         }
     }
 
-    /// <summary>HMGET key field…: null for each that is missing.</summary>
+    /// <summary>HMGET key field…: the values, with null for each missing field.</summary>
     public static void MultiGet(CommandContext context)
     {
         if (!context.TryRead(context.Args[1], DataType.Hash, out Entry entry))

@@ -9,11 +9,11 @@ internal static class CardinalityEstimate
     /// <summary>Number of values that a register's six bits can have.</summary>
     public const int ValueCount = 64;
 
-    // 1 / (2 ln 2).
+    // The estimator's constant alpha for infinitely many registers: 1 / (2 ln 2).
     private const double AlphaInfinity = 0.721347520444481703680;
     private const double Registers = HyperLogLogFormat.RegisterCount;
 
-    /// <summary>The estimate.</summary>
+    /// <summary>Estimates the number of distinct elements from a histogram of register values.</summary>
     /// <param name="histogram">How many registers have each value.</param>
     public static long Of(ReadOnlySpan<int> histogram)
     {

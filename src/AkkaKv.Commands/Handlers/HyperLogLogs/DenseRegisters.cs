@@ -3,13 +3,13 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 /// <summary>The dense encoding: six bits per register, starting at a byte's lowest bits. The methods work on the bytes after the header.</summary>
 internal static class DenseRegisters
 {
-    /// <summary>Bytes of all registers.</summary>
+    /// <summary>The size in bytes of all registers in the dense encoding.</summary>
     public const int Size = HyperLogLogFormat.RegisterCount * BitsEach / 8;
 
     private const int BitsEach = 6;
     private const int Mask = (1 << BitsEach) - 1;
 
-    /// <summary>The value of a register.</summary>
+    /// <summary>Reads one register of a dense HyperLogLog.</summary>
     public static byte Get(ReadOnlySpan<byte> registers, int register)
     {
         int bit = register * BitsEach;
@@ -18,7 +18,7 @@ internal static class DenseRegisters
         return (byte)(((low | (high << 8)) >> (bit & 7)) & Mask);
     }
 
-    /// <summary>Writes a register.</summary>
+    /// <summary>Writes one register of a dense HyperLogLog.</summary>
     public static void Set(Span<byte> registers, int register, byte value)
     {
         int bit = register * BitsEach;

@@ -69,7 +69,7 @@ internal static class HyperLogLogCommands
             return;
         }
 
-        // The estimate is kept in the value, which makes this read a change, on replicas too.
+        // PFCOUNT caches its estimate in the value, so this read counts as a write and is replicated.
         Span<byte> value = context.OpenString(key, entry.StringValue.Length);
         if (!HyperLogLogFormat.TryReadEstimate(value, out long estimate))
         {

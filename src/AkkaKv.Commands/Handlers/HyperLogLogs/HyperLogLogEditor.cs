@@ -22,7 +22,7 @@ internal ref struct HyperLogLogEditor
         _length = buffer.Length;
     }
 
-    /// <summary>The value.</summary>
+    /// <summary>The HyperLogLog's current bytes, without the spare bytes.</summary>
     public readonly ReadOnlySpan<byte> Value => _buffer[.._length];
 
     /// <summary>Opens the value of a key, or gives a missing key a value without elements.</summary>

@@ -17,7 +17,7 @@ internal static class HyperLogLogFormat
     /// <summary>The hash bits that are searched for the first set bit. A register's highest value is one more than this.</summary>
     public const int PatternBits = 64 - IndexBits;
 
-    /// <summary>Bytes before the registers.</summary>
+    /// <summary>The size of the HyperLogLog header, which precedes the registers.</summary>
     public const int HeaderSize = 16;
 
     /// <summary>Length of a value in the dense form.</summary>
@@ -50,7 +50,7 @@ internal static class HyperLogLogFormat
     /// <summary>Marks the registers as densely encoded.</summary>
     public static void MarkDense(Span<byte> value) => value[EncodingOffset] = Dense;
 
-    /// <summary>The last estimate, if no register has changed since.</summary>
+    /// <summary>Reads the cached estimate. Returns false if a register has changed since it was computed.</summary>
     public static bool TryReadEstimate(ReadOnlySpan<byte> value, out long estimate)
     {
         estimate = BinaryPrimitives.ReadInt64LittleEndian(value[EstimateOffset..]);

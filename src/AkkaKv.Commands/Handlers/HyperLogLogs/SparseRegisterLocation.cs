@@ -4,7 +4,7 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 /// <param name="At">The offset of the run that holds the register.</param>
 /// <param name="Previous">The offset of the previous run; for the first run, its own offset.</param>
 /// <param name="FirstRegister">The first register of the run.</param>
-/// <param name="Run">The run.</param>
+/// <param name="Run">The run of equal registers that contains the register.</param>
 internal readonly record struct SparseRegisterLocation(int At, int Previous, int FirstRegister, SparseRegisterRun Run)
 {
     /// <summary>Finds a register. Returns false if the runs are truncated, which means that the value is corrupt.</summary>

@@ -9,8 +9,8 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 /// </code>
 /// </summary>
 /// <param name="Size">Bytes that the run takes: 1 or 2.</param>
-/// <param name="Length">Number of registers.</param>
-/// <param name="Value">Their value.</param>
+/// <param name="Length">The number of registers in the run.</param>
+/// <param name="Value">The value of every register in the run.</param>
 internal readonly record struct SparseRegisterRun(int Size, int Length, byte Value)
 {
     /// <summary>Highest value that a run can hold.</summary>

@@ -6,13 +6,13 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 /// </summary>
 internal static class SparseRegisters
 {
-    /// <summary>Length of the runs of a value without elements.</summary>
+    /// <summary>The size in bytes of an empty HyperLogLog's sparse registers.</summary>
     public const int EmptySize = 2;
 
     /// <summary>By how much raising one register can lengthen the runs: a long run of zeros becomes zeros, value, zeros.</summary>
     public const int MaxGrowth = 3;
 
-    // One run is replaced by at most three: five bytes.
+    // The most bytes that replace a run when it is split: three runs in five bytes.
     private const int MaxDivided = 5;
 
     // The number of runs that are checked for merging after a change.
@@ -26,9 +26,9 @@ internal static class SparseRegisters
     /// must become dense instead, because it would be longer than <paramref name="maxLength"/>. Nothing has changed then.
     /// </summary>
     /// <param name="buffer">The runs, followed by <see cref="MaxGrowth"/> spare bytes.</param>
-    /// <param name="length">The length of the runs.</param>
-    /// <param name="position">Where the register is.</param>
-    /// <param name="register">The register.</param>
+    /// <param name="length">The current length of the encoded runs in bytes.</param>
+    /// <param name="position">The register's location among the runs.</param>
+    /// <param name="register">The index of the register to raise.</param>
     /// <param name="value">The new value, at most <see cref="SparseRegisterRun.MaxValue"/>.</param>
     /// <param name="maxLength">The longest that the runs may become.</param>
     public static int Raise(Span<byte> buffer, int length, in SparseRegisterLocation position, int register, byte value, long maxLength)

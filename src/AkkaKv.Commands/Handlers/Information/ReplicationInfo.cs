@@ -23,7 +23,7 @@ internal static class ReplicationInfo
         {
             text.Field("min_slaves_good_slaves", context.Engine.Replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds));
 
-            // Redis lacks this field, and the one above implies at least 1.
+            // Redis lacks min_replicas_to_write. It is omitted for the value 1, which min_slaves_good_slaves already implies.
             if (settings.MinReplicasToWrite > 1)
             {
                 text.Field("min_replicas_to_write", settings.MinReplicasToWrite);
@@ -121,7 +121,7 @@ internal static class ReplicationInfo
             text.Field("master_link_down_since_seconds", master.DownSinceSeconds);
         }
 
-        // This field is our own. It is omitted in normal operation, so that INFO matches Redis's.
+        // Redis lacks slave_data_may_differ. It is omitted in normal operation, so that INFO matches Redis's.
         if (master.MayDiffer)
         {
             text.Flag("slave_data_may_differ", true);

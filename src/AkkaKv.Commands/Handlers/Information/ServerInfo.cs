@@ -89,7 +89,7 @@ internal static class ServerInfo
         WritePause(engine.Pause, context.NowMs, text);
     }
 
-    /// <summary>Valkey's fields. A master that waits for its lease holds writes as it does in a failover; neither has a known end.</summary>
+    /// <summary>Writes Valkey's INFO fields on paused clients. A master that waits for its lease holds writes as in a failover; neither pause has a known end.</summary>
     private static void WritePause(PauseState pause, long nowMs, InfoText text)
     {
         long remainingMs = pause.RemainingMs(nowMs);
@@ -205,7 +205,7 @@ internal static class ServerInfo
                     CultureInfo.InvariantCulture, $"keys={keys},expires={Math.Min(keys, database.ExpiringCount)},avg_ttl={AverageTtl(context, database)}");
                 if (database.ExpiringHashCount > 0 || context.Settings.RepliesAsRedis8)
                 {
-                    // A field of Redis 7.4. In Redis 7.0 mode it appears only if hash fields have expiry times.
+                    // Redis 7.4 added subexpiry. In Redis 7.0 mode it appears only if hash fields have expiry times.
                     facts += string.Create(CultureInfo.InvariantCulture, $",subexpiry={Math.Min(keys, database.ExpiringHashCount)}");
                 }
 
@@ -214,7 +214,7 @@ internal static class ServerInfo
         }
     }
 
-    /// <summary>The mean remaining time of a few keys in milliseconds: an estimate, as in Redis.</summary>
+    /// <summary>The mean time to live of a few sampled keys in milliseconds: an estimate, as in Redis.</summary>
     private static long AverageTtl(CommandContext context, Database database)
     {
         const int samples = 20;

@@ -63,7 +63,7 @@ internal static class ArrayCommands
         Finish(request, results, arrays, "json.arrtrim"u8);
     }
 
-    /// <summary>The nearest index that an array has, or 0 if it is empty. A negative one counts from the end.</summary>
+    /// <summary>Clamps an index to a JSON array's bounds; 0 for an empty array. A negative index counts from the end.</summary>
     public static int Clamp(long index, int count) => (int)Math.Max(0, index < 0 ? index + count : Math.Min(index, count - 1));
 
     /// <summary>
@@ -89,7 +89,7 @@ internal static class ArrayCommands
         return true;
     }
 
-    /// <summary>Inserts before <paramref name="index"/>, or without one at the end.</summary>
+    /// <summary>Inserts values into each matched JSON array before <paramref name="index"/>, or at the end if there is no index.</summary>
     private static void Insert(in JsonRequest request, int firstValue, long? index, ReadOnlySpan<byte> name)
     {
         Span<JsonValue> values = request.Workspace.Values(request.Context.Args.Count - firstValue);

@@ -123,10 +123,10 @@ internal static class GetCommands
         }
     }
 
-    /// <param name="request">The request.</param>
-    /// <param name="paths">The argument indexes of its paths; see <see cref="JsonRequest.PathAt"/>.</param>
-    /// <param name="format">The form of the reply.</param>
-    /// <param name="layout">The white space of its text.</param>
+    /// <param name="request">The running JSON.GET request.</param>
+    /// <param name="paths">The argument indexes of the requested paths; see <see cref="JsonRequest.PathAt"/>.</param>
+    /// <param name="format">The reply format chosen by FORMAT.</param>
+    /// <param name="layout">The indentation, newline and space strings for the JSON text.</param>
     private static void Get(in JsonRequest request, scoped ReadOnlySpan<int> paths, ReplyFormat format, in JsonFormat layout)
     {
         if (!TryFind(request, out Entry entry))
@@ -147,7 +147,7 @@ internal static class GetCommands
         }
     }
 
-    /// <summary>False: the key holds no document, and the reply is written.</summary>
+    /// <summary>Looks up the JSON document. If there is none, writes the reply and returns false.</summary>
     private static bool TryFind(in JsonRequest request, out Entry entry)
     {
         bool isValid = request.TryRead(1, out entry);
@@ -173,7 +173,7 @@ internal static class GetCommands
         return true;
     }
 
-    /// <summary>An object with a member for each path. The paths count as legacy only if all are.</summary>
+    /// <summary>Writes a JSON object with a member for each requested path. The paths count as legacy only if all are.</summary>
     private static bool TryWriteObject(in JsonRequest request, scoped ReadOnlySpan<int> paths, JsonWriter writer, in JsonFormat layout)
     {
         bool areLegacy = true;
@@ -238,7 +238,7 @@ internal static class GetCommands
         writer.EndArray(layout);
     }
 
-    /// <summary>An array of matches for each path, of either dialect.</summary>
+    /// <summary>Replies with an array of matches for each path, whether JSONPath or legacy.</summary>
     private static void ReplyExpanded(in JsonRequest request, scoped ReadOnlySpan<int> paths, ReplyFormat format, in JsonFormat layout, in ReplyLimit limit)
     {
         foreach (int path in paths)
@@ -281,7 +281,7 @@ internal static class GetCommands
         return limit.TryEndText();
     }
 
-    /// <summary>Evaluates the path when the reply has begun.</summary>
+    /// <summary>Evaluates a JSON path after part of the reply has already been written.</summary>
     private static bool TrySelectInReply(in JsonRequest request, in ReplyLimit limit)
     {
         JsonPathEvaluator evaluator = request.Workspace.Evaluator;

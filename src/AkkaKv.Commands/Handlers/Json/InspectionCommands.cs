@@ -163,7 +163,7 @@ internal static class InspectionCommands
         }
     }
 
-    /// <summary>Evaluates the path at the second argument. False: the reply is written.</summary>
+    /// <summary>Evaluates the JSON path in the second argument. Returns false if the reply has already been written.</summary>
     private static bool TrySelect(in JsonRequest request, Entry entry, JsonKind kind, Refusals refusals)
     {
         ReadOnlySpan<byte> path = request.PathAt(2);

@@ -3,20 +3,20 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>The option FORMAT.</summary>
+/// <summary>The reply formats that a JSON command's FORMAT option can select.</summary>
 internal enum ReplyFormat
 {
-    /// <summary>JSON text.</summary>
+    /// <summary>Values are returned as JSON text.</summary>
     Text,
 
     /// <summary>Nulls, booleans and numbers as the types of RESP3, anything else as JSON text.</summary>
     ExpandScalars,
 
-    /// <summary>Everything as the types of RESP3.</summary>
+    /// <summary>All JSON values are returned as native RESP3 types.</summary>
     Expand,
 }
 
-/// <summary>Writes JSON values as the types of the protocol.</summary>
+/// <summary>Writes JSON values as native RESP types.</summary>
 internal static class JsonReplies
 {
     /// <summary>Parses FORMAT's case-sensitive argument. <paramref name="text"/> is the command's keyword for JSON text.</summary>
@@ -30,7 +30,7 @@ internal static class JsonReplies
     public static bool IsText(ReplyFormat format, JsonValue value) =>
         format == ReplyFormat.Text || (format == ReplyFormat.ExpandScalars && (value.IsContainer || value.Kind == JsonKind.String));
 
-    /// <summary>The form of FORMAT EXPAND.</summary>
+    /// <summary>Writes a JSON value as native RESP3 types, for FORMAT EXPAND.</summary>
     public static void Expanded(ReplyWriter reply, JsonValue value)
     {
         switch (value.Kind)

@@ -28,7 +28,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
 
     public void Dispose()
     {
-        // Memory has run out between two edits. The engine must learn that this server and its replicas differ now.
+        // Memory ran out between two edits, so the engine must learn that this server now differs from its replicas.
         if (Workspace.HasEdited)
         {
             Context.SignalChanged();
@@ -37,10 +37,10 @@ internal readonly ref struct JsonRequest(CommandContext context)
         Workspace.Reset();
     }
 
-    /// <summary>To be called after an edit that may be followed by one that needs memory.</summary>
+    /// <summary>Records that the document was edited. Call it after any edit that may be followed by one that allocates memory.</summary>
     public void Edited() => Workspace.HasEdited = true;
 
-    /// <summary>Writes an error; always false.</summary>
+    /// <summary>Writes an error reply and returns false.</summary>
     public bool Fail(string error)
     {
         Reply.Error(error);
@@ -63,7 +63,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
 
     public bool TryReadInteger(int index, out long value) => DecimalNumber.TryParse(Context.Args[index], out value) || Fail(JsonErrors.NotAnInteger);
 
-    /// <summary>Makes the document of an entry the one that paths are evaluated in.</summary>
+    /// <summary>Selects an entry's JSON document for the following path evaluations.</summary>
     public void UseDocument(Entry entry)
     {
         JsonValue document = Context.Database.ReadJson(entry);
@@ -91,7 +91,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
     /// <summary>Charges work for the matches to the budget of the path.</summary>
     public bool TrySpend(long steps) => Workspace.Evaluator.TrySpend(steps) || FailOnBudget();
 
-    /// <summary>For a command that edits the matches of a path in the document at its first argument, which must exist.</summary>
+    /// <summary>Opens the JSON document at the first argument, which must exist, to edit the matches of a path.</summary>
     public bool TryOpen(ReadOnlySpan<byte> path, out JsonEditor editor)
     {
         editor = default;
@@ -133,7 +133,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
         Context.NotifyKeyspaceEvent(KeyspaceEvents.Module, name, key);
     }
 
-    /// <summary>Room for one result for each match; at first all are <see cref="NoResult"/>.</summary>
+    /// <summary>Returns a buffer with one result per path match, all initially <see cref="NoResult"/>.</summary>
     public Span<long> NewResults() => Workspace.Numbers(Matches.Count, NoResult);
 
     /// <summary>Replies with all results, or with only the last result for a legacy path.</summary>

@@ -36,10 +36,10 @@ internal sealed class JsonWorkspace
 
     public JsonNamedLocations NamedLocations => Used(_namedLocations);
 
-    /// <summary>Room for values, all missing. A command has one such span at a time.</summary>
+    /// <summary>Returns a reused buffer of JSON values, all initially missing. A command can use one such buffer at a time.</summary>
     public Span<JsonValue> Values(int count) => Filled(_values, count, default);
 
-    /// <summary>Room for numbers. A command has one such span at a time.</summary>
+    /// <summary>Returns a reused buffer of numbers. A command can use one such buffer at a time.</summary>
     public Span<long> Numbers(int count, long initial) => Filled(_numbers, count, initial);
 
     /// <summary>Ends a command and releases buffers that have grown large.</summary>

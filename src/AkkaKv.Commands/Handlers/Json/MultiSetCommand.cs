@@ -90,7 +90,7 @@ internal static class MultiSetCommand
                 return false;
             }
 
-            // Redis answers OK and leaves such a triplet out, so its stream may have one.
+            // Redis skips a triplet that sets nothing and still replies OK, so its replication stream may contain one.
             if (action == SetAction.None && !request.Path.IsRoot && !request.Context.IsReplicated)
             {
                 return request.Fail(JsonErrors.NoParent);

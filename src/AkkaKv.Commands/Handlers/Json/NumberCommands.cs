@@ -57,7 +57,7 @@ internal static class NumberCommands
         Reply(request, results, last);
     }
 
-    /// <summary>Finds all results before any is stored, because one may be refused.</summary>
+    /// <summary>Computes the new numbers of all matches before storing any, because one result may be refused.</summary>
     private static bool TryCompute(
         in JsonRequest request, JsonEditor editor, Operation operation, JsonValue operand, ReadOnlySpan<int> order, Span<JsonValue> results)
     {
@@ -84,7 +84,7 @@ internal static class NumberCommands
         return request.HasRoomFor(editor, growth);
     }
 
-    /// <summary>No value if the result is not finite.</summary>
+    /// <summary>Applies an arithmetic operation to a JSON number. Returns a missing value if the result is not finite.</summary>
     private static JsonValue Compute(JsonParser parser, Operation operation, JsonValue number, JsonValue operand)
     {
         if (number.Kind == JsonKind.Integer && operand.Kind == JsonKind.Integer && (operation != Operation.Raise || operand.Integer >= 0))

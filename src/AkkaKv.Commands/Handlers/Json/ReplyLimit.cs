@@ -29,7 +29,7 @@ internal ref struct ReplyLimit(JsonRequest request)
         return _request.Writer;
     }
 
-    /// <summary>Writes the text as a bulk string. False: it is too long, and the reply is the error.</summary>
+    /// <summary>Writes the JSON text as a bulk string. If the text is too long, replies with an error and returns false.</summary>
     public readonly bool TryEndText()
     {
         if (_request.Writer.IsTooLong)

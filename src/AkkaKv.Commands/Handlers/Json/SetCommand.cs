@@ -40,7 +40,7 @@ internal static class SetCommand
         Finish(request, action, "json.set"u8);
     }
 
-    /// <summary>Reads what follows the value. FORMAT is RedisJSON's name for the value's notation, of which only JSON is served.</summary>
+    /// <summary>Parses the options after the value of JSON.SET or JSON.MERGE. FORMAT is RedisJSON's option for the value's notation; only JSON is supported.</summary>
     public static bool TryReadOptions(in JsonRequest request, bool isMerge, out SetCondition condition, out FloatPrecision precision)
     {
         (condition, precision) = (SetCondition.Always, FloatPrecision.AsWritten);

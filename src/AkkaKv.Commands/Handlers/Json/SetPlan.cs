@@ -7,17 +7,17 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>What JSON.SET, JSON.MSET and JSON.MERGE will do at a path below the root.</summary>
 internal enum SetAction
 {
-    /// <summary>Nothing: a condition does not hold, or there is no object for the new member.</summary>
+    /// <summary>Nothing is set, because a condition fails or there is no object for the new member.</summary>
     None,
 
-    /// <summary>The matches are the values to be changed.</summary>
+    /// <summary>The values that the path matches are changed.</summary>
     Change,
 
     /// <summary>Adds the path's last name as a member of the one matching object.</summary>
     Add,
 }
 
-/// <summary>The option NX or XX.</summary>
+/// <summary>The NX or XX condition of JSON.SET.</summary>
 internal enum SetCondition
 {
     Always,
@@ -25,7 +25,7 @@ internal enum SetCondition
     IfPresent,
 }
 
-/// <summary>Finds where a value goes, before anything is changed.</summary>
+/// <summary>Determines where a value will be stored in a JSON document, before anything is changed.</summary>
 internal static class SetPlan
 {
     /// <summary>Evaluates the parsed path and checks the nesting limit at every location. Only a definite path can add a member.</summary>

@@ -165,7 +165,7 @@ internal static class EnumerationCommands
         public bool HasTypeName;
         public long NowMs;
 
-        /// <summary>Keys that clients do not see.</summary>
+        /// <summary>The keys of other shards' slots, which are hidden from clients.</summary>
         public ForeignKeys Foreign;
 
         /// <summary>Matching keys that have expired, to be removed afterwards. If null, they are only skipped.</summary>
@@ -174,7 +174,7 @@ internal static class EnumerationCommands
         /// <summary>How many keys were visited.</summary>
         public long Seen;
 
-        /// <summary>How many keys were written.</summary>
+        /// <summary>The number of keys written to the reply.</summary>
         public long Count;
 
         public static void Visit(ref KeyCollector collector, Entry entry)

@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Keys;
 [Flags]
 public enum ExpiryConditions
 {
-    /// <summary>Always.</summary>
+    /// <summary>No condition: the new expiry is always applied.</summary>
     None = 0,
 
     /// <summary>NX: only if the key has no expiry.</summary>
@@ -35,7 +35,7 @@ public static class ExpiryCondition
         : ExpiryConditions.None;
 
     /// <summary>Reads the conditions from argument <paramref name="first"/> on.</summary>
-    /// <returns>Null, or the whole error reply.</returns>
+    /// <returns>Null on success, otherwise the whole error reply.</returns>
     public static string? Parse(in Arguments arguments, int first, out ExpiryConditions conditions)
     {
         conditions = ExpiryConditions.None;

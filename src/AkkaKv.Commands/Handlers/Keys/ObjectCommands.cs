@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Keys;
 /// <summary>OBJECT ENCODING, REFCOUNT, IDLETIME and FREQ, which report a value's internals.</summary>
 internal static class ObjectCommands
 {
-    // Redis 7.0 keeps one shared object for each of the numbers below this, and shows this count for it.
+    // Redis 7.0 shares one object for each non-negative integer below this bound, and reports a special reference count for those.
     private const long SharedIntegers = 10_000;
     private const long SharedReferenceCount = int.MaxValue;
 

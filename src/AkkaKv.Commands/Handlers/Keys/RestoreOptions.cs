@@ -6,13 +6,13 @@ namespace AkkaKv.Commands.Handlers.Keys;
 /// <summary>The options after RESTORE's payload.</summary>
 /// <param name="Replace">REPLACE: overwrites an existing key.</param>
 /// <param name="IsAbsolute">ABSTTL: the time to live is an absolute time in Unix milliseconds.</param>
-/// <param name="IdleSeconds">IDLETIME; -1: not given.</param>
-/// <param name="Frequency">FREQ; -1: not given.</param>
+/// <param name="IdleSeconds">The key's idle time in seconds, from IDLETIME; -1 if not given.</param>
+/// <param name="Frequency">The key's access frequency counter, from FREQ; -1 if not given.</param>
 internal readonly record struct RestoreOptions(bool Replace, bool IsAbsolute, long IdleSeconds, long Frequency)
 {
     private const int FirstOption = 4;
 
-    /// <summary>Parses the options. On failure, writes the error and returns false.</summary>
+    /// <summary>Parses RESTORE's options. On failure, writes the error and returns false.</summary>
     public static bool TryRead(CommandContext context, out RestoreOptions options)
     {
         options = new RestoreOptions(false, false, -1, -1);

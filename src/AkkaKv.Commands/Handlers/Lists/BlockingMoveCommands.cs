@@ -29,7 +29,7 @@ internal static class BlockingMoveCommands
         }
     }
 
-    /// <summary>Returns true if an element was moved without blocking.</summary>
+    /// <summary>Moves a list element, or blocks the client if the source is empty. Returns true if an element was moved without blocking.</summary>
     private static bool MoveOrWait(CommandContext context, ListEnd from, ListEnd to, long deadlineMs)
     {
         if (!context.TryWrite(context.Args[1], DataType.List, out Entry source))

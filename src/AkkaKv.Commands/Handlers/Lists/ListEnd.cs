@@ -5,10 +5,10 @@ namespace AkkaKv.Commands.Handlers.Lists;
 /// <summary>One of the two ends of a list.</summary>
 internal enum ListEnd
 {
-    /// <summary>LEFT, the head.</summary>
+    /// <summary>The head of a list (LEFT).</summary>
     First,
 
-    /// <summary>RIGHT, the tail.</summary>
+    /// <summary>The tail of a list (RIGHT).</summary>
     Last,
 }
 

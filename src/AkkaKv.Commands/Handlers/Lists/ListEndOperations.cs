@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Lists;
 /// <summary>Pushes and pops at either end, with replies and events. Shared by the plain, multi-key and blocking list commands.</summary>
 internal static class ListEndOperations
 {
-    /// <summary>Adds an element at an end.</summary>
+    /// <summary>Pushes an element at the given end of a list.</summary>
     public static void Push(this ListEditor list, ListEnd end, ReadOnlySpan<byte> element)
     {
         if (end == ListEnd.First)

@@ -4,8 +4,8 @@ namespace AkkaKv.Commands.Handlers.Lists;
 
 /// <summary>The arguments that LMPOP and BLMPOP share: numkeys key… LEFT|RIGHT [COUNT n].</summary>
 /// <param name="FirstKey">The argument index of the first key.</param>
-/// <param name="KeyCount">How many keys.</param>
-/// <param name="End">The end to pop from.</param>
+/// <param name="KeyCount">The number of list keys in the request.</param>
+/// <param name="End">The end of the list to pop from.</param>
 /// <param name="Count">How many elements to take at most.</param>
 internal readonly record struct ListMultiPopRequest(int FirstKey, int KeyCount, ListEnd End, long Count)
 {

@@ -130,9 +130,9 @@ internal static class PositionCommand
         return true;
     }
 
-    /// <param name="Rank">The match to begin with; negative: counted from the end.</param>
-    /// <param name="Count">How many matches to answer, 0: all; -1: one, and not as an array.</param>
-    /// <param name="MaxLength">How many elements to look at; 0: all.</param>
+    /// <param name="Rank">LPOS's RANK: the first match to return, counted from the end if negative.</param>
+    /// <param name="Count">LPOS's COUNT: the number of matches to return; 0 for all, -1 for one match that is not in an array.</param>
+    /// <param name="MaxLength">LPOS's MAXLEN: the number of elements to examine; 0 for all.</param>
     private readonly record struct Options(long Rank, long Count, long MaxLength);
 
     /// <summary>Counts matches and writes the requested ones.</summary>

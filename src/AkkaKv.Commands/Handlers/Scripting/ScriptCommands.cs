@@ -93,7 +93,7 @@ internal static class ScriptCommands
         }
     }
 
-    /// <summary>There is no debugger: scripts run the same in every mode.</summary>
+    /// <summary>SCRIPT DEBUG. There is no debugger, so scripts run the same in every mode.</summary>
     public static void Debug(CommandContext context)
     {
         if (context.Args.Count > 4)

@@ -58,7 +58,7 @@ internal static class IndexRestore
     private static bool HasSlots(CommandContext context) =>
         context.Engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
 
-    /// <summary>Only the differences are propagated, as ordinary commands.</summary>
+    /// <summary>Replaces the present index definitions with the wanted ones, and propagates only the differences as ordinary commands.</summary>
     private static void Replace(CommandContext context, IndexSet present, IndexSet wanted)
     {
         context.Engine.Indexes.ReplaceDefinitions(wanted.Requests);

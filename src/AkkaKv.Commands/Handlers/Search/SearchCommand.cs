@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Handlers.Search;
 /// <summary>Helpers shared by all FT.* handlers.</summary>
 internal static class SearchCommand
 {
-    /// <summary>Clients compare these texts, and Redis spells them differently from command to command.</summary>
+    /// <summary>The error for an unknown index. Clients compare such texts, and Redis words them differently from command to command.</summary>
     public const string UnknownIndex = "Unknown index name";
 
     /// <summary>Wraps a handler so that a <see cref="SearchException"/> becomes its error reply. It must throw before it writes or changes anything.</summary>

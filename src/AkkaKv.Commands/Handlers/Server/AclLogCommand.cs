@@ -11,14 +11,14 @@ internal static class AclLogCommand
 {
     private const long DefaultCount = 10;
 
-    /// <summary>Runs the command on a data node.</summary>
+    /// <summary>Runs ACL LOG on a data node.</summary>
     public static void Run(CommandContext context) => Run(context.Engine.Access, context.Args, context.NowMs, context.Reply);
 
-    /// <summary>Runs the command.</summary>
+    /// <summary>Runs ACL LOG against the given access control.</summary>
     /// <param name="access">The access control that holds the log.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="nowMs">The time, Unix milliseconds.</param>
-    /// <param name="reply">Where the reply goes.</param>
+    /// <param name="request">The arguments of ACL LOG.</param>
+    /// <param name="nowMs">The current time in Unix milliseconds.</param>
+    /// <param name="reply">The writer that receives the reply.</param>
     public static void Run(AccessControl access, in Arguments request, long nowMs, ReplyWriter reply)
     {
         AclLog log = access.Log;

@@ -34,7 +34,7 @@ internal static class HotKeysCommands
         context.Reply.Ok();
     }
 
-    /// <summary>The reply is an array of one report. A router joins the arrays of its shards.</summary>
+    /// <summary>HOTKEYS GET replies with an array of one report. A router joins the arrays of its shards.</summary>
     public static void Get(CommandContext context)
     {
         ReplyWriter reply = context.Reply;

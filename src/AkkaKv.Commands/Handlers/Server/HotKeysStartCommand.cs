@@ -108,7 +108,7 @@ internal static class HotKeysStartCommand
         return context.IsWord(name, "SLOTS"u8) ? ReadSlots(context, options, ref index) : "ERR syntax error";
     }
 
-    /// <summary><paramref name="index"/> is the argument after the slot count.</summary>
+    /// <summary>Parses the SLOTS option of HOTKEYS START; <paramref name="index"/> is the argument after the slot count.</summary>
     private static string? ReadSlots(CommandContext context, HotKeysOptions options, ref int index)
     {
         if (context.Engine.VisibleCluster(context.Session) is not { } cluster)

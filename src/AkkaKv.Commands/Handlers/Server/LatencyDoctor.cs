@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// <summary>LATENCY DOCTOR: each event with its statistics and the usual remedy.</summary>
 internal static class LatencyDoctor
 {
-    /// <summary>The report.</summary>
+    /// <summary>Builds the text of LATENCY DOCTOR's report.</summary>
     public static string Report(CommandContext context)
     {
         if (context.Settings.LatencyMonitorThresholdMs == 0)

@@ -13,7 +13,7 @@ internal static class LatencyGraph
     // The characters for the bottom, middle and top of a row.
     private const string Marks = "_o#";
 
-    /// <summary>The drawing of the latest samples.</summary>
+    /// <summary>Draws the chart of a latency event's latest samples.</summary>
     public static string Draw(LatencyEvent happened, long nowMs)
     {
         (long TimeSeconds, long Milliseconds)[] samples = [.. happened.Samples.TakeLast(ColumnsMax)];

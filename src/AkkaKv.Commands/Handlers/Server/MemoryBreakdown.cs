@@ -19,13 +19,13 @@ internal sealed record MemoryBreakdown
     /// <summary>The memory of the tables at startup.</summary>
     public required long Startup { get; init; }
 
-    /// <summary>Old values and flushed databases that running snapshots need.</summary>
+    /// <summary>The bytes of old values and flushed databases that running snapshots still need.</summary>
     public required long Snapshots { get; init; }
 
-    /// <summary>Removed values that are waiting to be freed in the background.</summary>
+    /// <summary>The bytes of removed values that wait to be freed in the background.</summary>
     public required long PendingFree { get; init; }
 
-    /// <summary>Connections of clients, that of the master included.</summary>
+    /// <summary>The memory of client connections, including the master's connection.</summary>
     public required long NormalClients { get; init; }
 
     /// <summary>Replica connections, plus the part of the replication buffer that they retain beyond the backlog.</summary>
@@ -34,7 +34,7 @@ internal sealed record MemoryBreakdown
     /// <summary>The backlog's part of the replication buffer.</summary>
     public required long Backlog { get; init; }
 
-    /// <summary>The replication buffer.</summary>
+    /// <summary>The size of the replication buffer.</summary>
     public required long ReplicationBuffers { get; init; }
 
     /// <summary>The keys tracked for client-side caching, and the source of scripts and libraries.</summary>
@@ -43,10 +43,10 @@ internal sealed record MemoryBreakdown
     /// <summary>Bytes waiting to be written to the append-only file.</summary>
     public required long AofBuffer { get; init; }
 
-    /// <summary>Buckets of the hash tables of all databases.</summary>
+    /// <summary>The memory of the hash table buckets in all databases.</summary>
     public required long Tables { get; init; }
 
-    /// <summary>Indexes of expiries of all databases.</summary>
+    /// <summary>The memory of the expiry indexes in all databases.</summary>
     public required long ExpiryIndexes { get; init; }
 
     /// <summary>The number of keys in all databases.</summary>
@@ -55,7 +55,7 @@ internal sealed record MemoryBreakdown
     /// <summary>The resident size of the process.</summary>
     public required long Resident { get; init; }
 
-    /// <summary>The total, reported as used_memory.</summary>
+    /// <summary>The total memory in use, reported as used_memory.</summary>
     public long Used => Store.Used + Snapshots + PendingFree + NormalClients + ReplicaClients + Backlog + TrackingAndScripts + AofBuffer;
 
     /// <summary>Memory that does not count against maxmemory, because evicting keys would not reduce it.</summary>
@@ -65,7 +65,7 @@ internal sealed record MemoryBreakdown
     public long Overhead =>
         Startup + Snapshots + PendingFree + NormalClients + ReplicaClients + Backlog + TrackingAndScripts + AofBuffer + Tables + ExpiryIndexes;
 
-    /// <summary>Keys and values.</summary>
+    /// <summary>The memory used by keys and values.</summary>
     public long DataSet => Math.Max(Used - Overhead, 0);
 
     /// <summary>The data set's share of the memory allocated since startup, 0 to 1.</summary>
@@ -74,7 +74,7 @@ internal sealed record MemoryBreakdown
     /// <summary>The ratio of the memory in active pages to the memory in use.</summary>
     public double Fragmentation => Ratio(Store.Active, Store.Used);
 
-    /// <summary>The figures as of now.</summary>
+    /// <summary>Measures the engine's current memory usage.</summary>
     public static MemoryBreakdown Of(CommandEngine engine)
     {
         ReplicationFacts replication = engine.Replication.GetFacts();

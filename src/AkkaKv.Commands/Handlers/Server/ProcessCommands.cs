@@ -44,7 +44,7 @@ internal static class ProcessCommands
             }
             else if (context.IsWord(i, "FAILOVER"u8))
             {
-                // Nothing more is needed: every master that stops tries to hand its role to a replica.
+                // SHUTDOWN FAILOVER needs no extra work: every master that stops tries to hand its role to a replica.
                 failover = true;
             }
             else

@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.Sets;
 /// <summary>SPOP key [count]. Propagated as an SREM for each member, or as DEL if all are popped.</summary>
 internal static class PopCommand
 {
-    /// <summary>Runs the command.</summary>
+    /// <summary>Runs SPOP.</summary>
     public static void Run(CommandContext context)
     {
         if (context.Args.Count == 3)

@@ -13,7 +13,7 @@ internal static class RandomMemberCommand
     // When at least 1/n of the set is wanted, one pass over it is faster than drawing members one by one.
     private const int WalkFromShare = 3;
 
-    /// <summary>Runs the command.</summary>
+    /// <summary>Runs SRANDMEMBER.</summary>
     public static void Run(CommandContext context)
     {
         if (context.Args.Count == 3)

@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.Sets;
 /// <summary>SUNION, SINTER, SDIFF, the same with STORE, and SINTERCARD.</summary>
 internal static class SetAlgebraCommands
 {
-    /// <summary>Fills a result from sets.</summary>
+    /// <summary>A set operation that builds its result from the operand sets.</summary>
     private delegate void Operation(in SetOperands sets, SetBuilder result);
 
     /// <summary>SUNION key….</summary>

@@ -19,7 +19,7 @@ internal readonly ref struct SetOperands
         _entries = entries;
     }
 
-    /// <summary>Number of sets.</summary>
+    /// <summary>The number of operand sets.</summary>
     public int Count => _entries.Length;
 
     /// <summary>Whether one of the sets is empty.</summary>
@@ -41,10 +41,10 @@ internal readonly ref struct SetOperands
 
     /// <summary>Looks up all keys. If one is not a set, writes the error and returns false.</summary>
     /// <param name="context">The running command.</param>
-    /// <param name="firstKey">The first key's argument.</param>
-    /// <param name="count">Number of keys.</param>
-    /// <param name="room">The caller's room for <see cref="StackMax"/> sets.</param>
-    /// <param name="operands">The sets.</param>
+    /// <param name="firstKey">The argument index of the first key.</param>
+    /// <param name="count">The number of operand keys.</param>
+    /// <param name="room">The caller's buffer for the entries of up to <see cref="StackMax"/> sets.</param>
+    /// <param name="operands">Receives the operand sets.</param>
     public static bool TryRead(CommandContext context, int firstKey, int count, Span<Entry> room, out SetOperands operands)
     {
         operands = default;
@@ -70,10 +70,10 @@ internal readonly ref struct SetOperands
     /// <summary>Whether the key at this index is missing.</summary>
     public bool IsMissing(int index) => !_entries[index].Exists;
 
-    /// <summary>A set that is not missing.</summary>
+    /// <summary>The operand set at an index, whose key must exist.</summary>
     public SetView Set(int index) => _database.ReadSet(_entries[index]);
 
-    /// <summary>The number of members.</summary>
+    /// <summary>The number of members in the operand set at an index.</summary>
     public long SizeOf(int index) => IsMissing(index) ? 0 : Set(index).Count;
 
     /// <summary>Whether two operands are the same key.</summary>

@@ -46,7 +46,7 @@ internal static class SketchChecks
         (forWrite ? context.TryWrite(context.Args[index], type, out entry) : context.TryRead(context.Args[index], type, out entry))
         && context.Require(entry.Exists, missing);
 
-    /// <summary>One pair of an INFO reply.</summary>
+    /// <summary>Writes one name-value pair of a sketch's INFO reply.</summary>
     public static void ReplyField(this CommandContext context, ReadOnlySpan<byte> name, long value)
     {
         context.Reply.SimpleString(name);

@@ -7,13 +7,13 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 [Flags]
 internal enum AddFlags
 {
-    /// <summary>None of the others.</summary>
+    /// <summary>ZADD without options.</summary>
     None = 0,
 
     /// <summary>NX: existing members keep their scores.</summary>
     OnlyNew = 1,
 
-    /// <summary>XX: nothing is added.</summary>
+    /// <summary>XX: only existing members are updated, and none are added.</summary>
     OnlyPresent = 2,
 
     /// <summary>GT: a score only grows.</summary>

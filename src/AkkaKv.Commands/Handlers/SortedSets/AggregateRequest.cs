@@ -21,13 +21,13 @@ internal enum AggregateOptionFlags
 {
     None = 0,
 
-    /// <summary>WEIGHTS and AGGREGATE.</summary>
+    /// <summary>The command accepts WEIGHTS and AGGREGATE.</summary>
     Scores = 1,
 
-    /// <summary>WITHSCORES.</summary>
+    /// <summary>The command accepts WITHSCORES.</summary>
     WithScores = 2,
 
-    /// <summary>LIMIT.</summary>
+    /// <summary>The command accepts LIMIT.</summary>
     Limit = 4,
 }
 
@@ -39,19 +39,19 @@ internal sealed class AggregateRequest
         Sources = sources;
     }
 
-    /// <summary>The inputs in the order of the request.</summary>
+    /// <summary>The input sets in request order.</summary>
     public AggregateSource[] Sources { get; }
 
-    /// <summary>AGGREGATE.</summary>
+    /// <summary>How a member's scores are combined, from the AGGREGATE option.</summary>
     public Aggregate Aggregate { get; private set; }
 
     /// <summary>Whether the request has AGGREGATE COUNT, which Redis 7.0 refuses even if a later AGGREGATE overrides it.</summary>
     public bool NamesCount { get; private set; }
 
-    /// <summary>WITHSCORES.</summary>
+    /// <summary>WITHSCORES: the reply includes the members' scores.</summary>
     public bool WithScores { get; private set; }
 
-    /// <summary>LIMIT; 0: none.</summary>
+    /// <summary>ZINTERCARD's LIMIT on the count; 0 for no limit.</summary>
     public long Limit { get; private set; }
 
     /// <summary>Reads the arguments from the number of keys on and looks the keys up; null when it was refused, and the error is written.</summary>

@@ -6,11 +6,11 @@ using AkkaKv.Keyspace.Values.SortedSets;
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
 /// <summary>An input of ZUNION and its relatives: a sorted set, a set, whose members have the score 1, or a missing key.</summary>
-/// <param name="Entry">The key.</param>
-/// <param name="Weight">The factor for its scores.</param>
+/// <param name="Entry">The entry of the input's key.</param>
+/// <param name="Weight">The factor by which the input's scores are multiplied.</param>
 internal readonly record struct AggregateSource(Entry Entry, double Weight)
 {
-    /// <summary>Number of members.</summary>
+    /// <summary>The number of members in the input set.</summary>
     public long Count(Database database) => !Entry.Exists ? 0
         : Entry.Type == DataType.Set ? database.ReadSet(Entry).Count
         : database.ReadSortedSet(Entry).Count;
@@ -53,10 +53,10 @@ internal ref struct AggregateSourceEnumerator
         }
     }
 
-    /// <summary>The member.</summary>
+    /// <summary>The current member of the input set.</summary>
     public readonly Element Member => _isSet ? _members.Current : _elements.Member;
 
-    /// <summary>Its score.</summary>
+    /// <summary>The current member's unweighted score.</summary>
     public readonly double Score => _isSet ? 1 : _elements.Score;
 
     /// <summary>Advances to the next member. The first call moves to the first member.</summary>

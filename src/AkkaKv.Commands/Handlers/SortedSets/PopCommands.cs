@@ -63,10 +63,10 @@ internal static class PopCommands
     }
 
     /// <summary>Pops members, writes them to the reply and returns their number. Deletes the key if it becomes empty.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="key">The key.</param>
-    /// <param name="entry">Its entry.</param>
-    /// <param name="fromTop">Whether the highest are taken.</param>
+    /// <param name="context">The running pop command.</param>
+    /// <param name="key">The key of the sorted set to pop from.</param>
+    /// <param name="entry">The entry of the sorted set to pop from.</param>
+    /// <param name="fromTop">Whether the members with the highest scores are popped.</param>
     /// <param name="count">The maximum number of members to pop; at least 1.</param>
     /// <param name="asPairs">Whether each member and its score are written as a nested array.</param>
     /// <param name="withHeader">Whether the array's header is written.</param>

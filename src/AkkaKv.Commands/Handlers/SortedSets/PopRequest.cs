@@ -5,8 +5,8 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 
 /// <summary>The arguments of ZMPOP and BZMPOP: numkeys key [key ...] MIN|MAX [COUNT count].</summary>
 /// <param name="FirstKey">The argument index of the first key.</param>
-/// <param name="KeyCount">How many keys.</param>
-/// <param name="FromTop">Whether the highest are taken.</param>
+/// <param name="KeyCount">The number of sorted set keys in the request.</param>
+/// <param name="FromTop">Whether the members with the highest scores are popped.</param>
 /// <param name="Count">The number of members to pop.</param>
 internal readonly record struct PopRequest(int FirstKey, int KeyCount, bool FromTop, long Count)
 {

@@ -9,26 +9,26 @@ internal enum RangeKind
     /// <summary>By rank, unless BYSCORE or BYLEX is given.</summary>
     Any,
 
-    /// <summary>The rank.</summary>
+    /// <summary>The range's bounds are ranks.</summary>
     Rank,
 
-    /// <summary>The score.</summary>
+    /// <summary>The range's bounds are scores.</summary>
     Score,
 
-    /// <summary>The member.</summary>
+    /// <summary>The range's bounds are members, compared lexicographically.</summary>
     Member,
 }
 
 /// <summary>In which order a range is answered.</summary>
 internal enum RangeDirection
 {
-    /// <summary>Ascending, unless REV is given.</summary>
+    /// <summary>The range is returned in ascending order, unless REV is given.</summary>
     Any,
 
-    /// <summary>The lowest first.</summary>
+    /// <summary>The range is returned in ascending order.</summary>
     Upwards,
 
-    /// <summary>Descending. Score and member bounds are then given highest first.</summary>
+    /// <summary>The range is returned in descending order. Score and member bounds are then given highest first.</summary>
     Downwards,
 }
 
@@ -45,13 +45,13 @@ internal ref struct RangeRequest
     /// <summary>Whether the range is by rank, score or member.</summary>
     public RangeKind Kind { get; private set; }
 
-    /// <summary>Whether the highest comes first.</summary>
+    /// <summary>Whether the range is returned in descending order.</summary>
     public bool Downwards { get; private set; }
 
     /// <summary>The offset of LIMIT.</summary>
     public readonly long Offset => _offset;
 
-    /// <summary>WITHSCORES.</summary>
+    /// <summary>WITHSCORES: the reply includes the members' scores.</summary>
     public bool WithScores { get; private set; }
 
     /// <summary>The ranks of a range with both ends included, negative ones counted from the end.</summary>
@@ -63,12 +63,12 @@ internal ref struct RangeRequest
     }
 
     /// <summary>Parses the bounds and options. On failure the error is written.</summary>
-    /// <param name="context">The command.</param>
+    /// <param name="context">The running range command.</param>
     /// <param name="firstEnd">The argument index of the first bound.</param>
     /// <param name="kind">The kind of range that the command's name implies.</param>
     /// <param name="direction">The direction that the command's name implies.</param>
     /// <param name="mayWithScores">Whether WITHSCORES is allowed.</param>
-    /// <param name="request">The request.</param>
+    /// <param name="request">Receives the parsed range request.</param>
     public static bool TryRead(
         CommandContext context, int firstEnd, RangeKind kind, RangeDirection direction, bool mayWithScores, out RangeRequest request)
     {

@@ -11,7 +11,7 @@ internal static class ScoreArguments
 
     private static ReadOnlySpan<byte> InvalidMemberRange => "ERR min or max not valid string range item"u8;
 
-    /// <summary>A score, increment, coordinate or distance.</summary>
+    /// <summary>Parses a floating-point argument: a score, increment, coordinate or distance.</summary>
     public static bool TryReadDouble(this CommandContext context, int index, out double value)
     {
         if (context.TryParseDouble(index, out value))
@@ -36,7 +36,7 @@ internal static class ScoreArguments
         return true;
     }
 
-    /// <summary>A range of scores: "1.5", "(1.5", "-inf".</summary>
+    /// <summary>Parses a score range with bounds such as "1.5", "(1.5" or "-inf".</summary>
     public static bool TryReadScoreRange(this CommandContext context, int minIndex, int maxIndex, out ScoreRange range)
     {
         range = default;
@@ -51,7 +51,7 @@ internal static class ScoreArguments
         return true;
     }
 
-    /// <summary>A range of members: "[a", "(a", "-", "+".</summary>
+    /// <summary>Parses a lexicographic range with bounds such as "[a", "(a", "-" or "+".</summary>
     public static bool TryReadMemberRange(this CommandContext context, int minIndex, int maxIndex, out MemberRange range)
     {
         if (TryReadLimit(context.Args[minIndex], out MemberLimit min) && TryReadLimit(context.Args[maxIndex], out MemberLimit max))

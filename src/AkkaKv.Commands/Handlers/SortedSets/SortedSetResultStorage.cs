@@ -9,14 +9,14 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 /// <summary>How commands store a sorted set that they have built.</summary>
 internal static class SortedSetResultStorage
 {
-    // Keeps each propagated command small, however large the result is.
+    // The most members in one propagated ZADD, which keeps each command small however large the result is.
     private const int MembersPerCommand = 512;
 
     /// <summary>Stores the sorted set at a key, replacing any value, or deletes the key if the set is empty. Replies with the number of elements.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="key">The key.</param>
+    /// <param name="context">The running command that produced the sorted set.</param>
+    /// <param name="key">The destination key.</param>
     /// <param name="result">The sorted set to store.</param>
-    /// <param name="name">The event's name.</param>
+    /// <param name="name">The name of the keyspace event to publish.</param>
     public static void StoreSortedSet(this CommandContext context, ReadOnlySpan<byte> key, SortedSetBuilder result, ReadOnlySpan<byte> name)
     {
         long count = result.View.Count;

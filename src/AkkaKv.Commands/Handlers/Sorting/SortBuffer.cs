@@ -3,10 +3,10 @@ namespace AkkaKv.Commands.Handlers.Sorting;
 /// <summary>A slice of a <see cref="SortBuffer"/>. <c>default</c> means a missing value, which differs from an empty one.</summary>
 internal readonly struct SortText(byte[] chunk, int offset, int length)
 {
-    /// <summary>Whether the value is present.</summary>
+    /// <summary>Whether the sort text exists, as opposed to a missing value.</summary>
     public bool Exists => chunk is not null;
 
-    /// <summary>The bytes.</summary>
+    /// <summary>The bytes of the copied element or weight.</summary>
     public ReadOnlySpan<byte> Bytes => chunk.AsSpan(offset, length);
 }
 
@@ -19,7 +19,7 @@ internal sealed class SortBuffer
     private byte[] _chunk = [];
     private int _used;
 
-    /// <summary>Copies bytes.</summary>
+    /// <summary>Copies an element or weight into the sort buffer.</summary>
     public SortText Add(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > _chunk.Length - _used)

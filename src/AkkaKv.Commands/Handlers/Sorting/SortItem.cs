@@ -1,10 +1,10 @@
 namespace AkkaKv.Commands.Handlers.Sorting;
 
 /// <summary>An element to sort.</summary>
-/// <param name="Text">The element.</param>
-/// <param name="Number">Its original index.</param>
-/// <param name="Score">Its weight in a numeric sort.</param>
-/// <param name="Weight">Its weight with ALPHA and BY; missing if the lookup found nothing.</param>
+/// <param name="Text">The bytes of the element to sort.</param>
+/// <param name="Number">The element's index before sorting.</param>
+/// <param name="Score">The element's weight in a numeric sort.</param>
+/// <param name="Weight">The element's weight in a sort with ALPHA and BY; missing if the lookup found nothing.</param>
 internal readonly record struct SortItem(SortText Text, int Number, double Score, SortText Weight);
 
 /// <summary>Redis's order of elements (sortCompare of sort.c).</summary>

@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Handlers.Sorting;
 /// <summary>SORT … STORE is propagated as it came, unless another server could refuse it or store something else. Then its result is propagated.</summary>
 internal static class SortPropagation
 {
-    // Keeps each propagated command small, however large the result is.
+    // The most elements in one propagated RPUSH, which keeps each command small however large the result is.
     private const int ElementsPerCommand = 512;
 
     /// <summary>Whether some server refuses this weight. For strtod a subnormal number is out of range.</summary>
@@ -47,7 +47,7 @@ internal static class SortPropagation
         return namesField;
     }
 
-    /// <summary>Propagates DEL and RPUSH.</summary>
+    /// <summary>Propagates the result of SORT … STORE as DEL and RPUSH.</summary>
     public static void PropagateResult(CommandContext context, ReadOnlySpan<byte> target, List<SortText> results)
     {
         context.PropagateInstead("DEL"u8, target);

@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Handlers.Sorting;
 /// </summary>
 internal sealed class SortRequest
 {
-    /// <summary>DESC.</summary>
+    /// <summary>Whether SORT has the DESC option.</summary>
     public bool IsDescending { get; private set; }
 
     /// <summary>ALPHA: texts are compared, not numbers.</summary>
@@ -20,20 +20,20 @@ internal sealed class SortRequest
     /// <summary>A BY without an asterisk: the elements stay in the order of the key.</summary>
     public bool IsUnsorted { get; private set; }
 
-    /// <summary>The argument of BY; 0 without one.</summary>
+    /// <summary>The argument index of the BY pattern; 0 if there is none.</summary>
     public int WeightPattern { get; private set; }
 
-    /// <summary>The argument of STORE; 0 without one.</summary>
+    /// <summary>The argument index of STORE's destination key; 0 if there is none.</summary>
     public int Target { get; private set; }
 
-    /// <summary>The arguments of GET.</summary>
+    /// <summary>The argument indexes of the GET patterns.</summary>
     public List<int> Gets { get; } = [];
 
     private long Offset { get; set; }
 
     private long Count { get; set; } = -1;
 
-    /// <summary>Reads the arguments; on failure the error is written and null returned.</summary>
+    /// <summary>Parses SORT's arguments. On failure, writes the error and returns null.</summary>
     public static SortRequest? TryRead(CommandContext context, bool mayStore)
     {
         var request = new SortRequest();

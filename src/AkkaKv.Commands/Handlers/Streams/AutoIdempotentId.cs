@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// </summary>
 internal static class AutoIdempotentId
 {
-    /// <summary>Bytes of an id.</summary>
+    /// <summary>The size of a derived idempotent id in bytes.</summary>
     public const int Size = 16;
 
     [ThreadStatic]

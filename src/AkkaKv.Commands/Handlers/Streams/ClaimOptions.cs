@@ -17,7 +17,7 @@ internal struct ClaimOptions
     /// <summary>FORCE: also claims entries that are not pending.</summary>
     public bool Forces;
 
-    /// <summary>Only ids are answered, and the deliveries are not counted.</summary>
+    /// <summary>JUSTID: the reply has only the entries' ids, and their delivery counts are not incremented.</summary>
     public bool JustIds;
 
     /// <summary>LASTID: the group's last delivered id is raised to at least this.</summary>

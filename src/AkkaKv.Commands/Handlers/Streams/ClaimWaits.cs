@@ -12,7 +12,7 @@ internal sealed class ClaimWaits(CommandEngine engine)
 {
     private readonly List<(ClientSession Session, ReadRequest Request, KeyWait Wait)> _waits = [];
 
-    /// <summary>A session has begun to wait. It is dropped at the first check after its wait has ended.</summary>
+    /// <summary>Registers a session that has begun to wait in XREADGROUP CLAIM. It is dropped at the first check after its wait has ended.</summary>
     public void Add(ClientSession session, in ReadRequest request, KeyWait wait) => _waits.Add((session, request, wait));
 
     /// <summary>Marks the keys as ready in which a waiting session can claim something.</summary>

@@ -18,7 +18,7 @@ internal enum ReferencePolicy
     Acknowledged,
 }
 
-/// <summary>The references of consumer groups to entries.</summary>
+/// <summary>Checks and removes the references that consumer groups hold to stream entries.</summary>
 internal static class EntryReferences
 {
     /// <summary>Takes an argument as the policy if it names one and none was given before.</summary>

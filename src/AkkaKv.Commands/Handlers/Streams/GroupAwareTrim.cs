@@ -21,7 +21,7 @@ internal ref struct GroupAwareTrim : ITrimFilter
         _policy = policy;
     }
 
-    /// <summary>Trims, and returns how many entries were removed.</summary>
+    /// <summary>Trims a stream, and returns the number of entries removed.</summary>
     public static long Run(CommandContext context, in StreamEditor stream, in TrimOptions options)
     {
         GroupAwareTrim filter = new(context, stream, options.Policy);

@@ -84,7 +84,7 @@ internal static class GroupReadReplies
                 stream.Groups.SetPending(group, consumer, pending.Id, context.NowMs, Counted(pending.Deliveries));
                 if (context.Settings.RepliesAsRedis8)
                 {
-                    // Redis does not propagate this, so its replicas count too few deliveries. At version 7.0 we propagate what Redis does.
+                    // Redis does not propagate a redelivery, so its replicas count too few deliveries. In Redis 7.0 mode we propagate only what Redis does.
                     context.PropagatePending(key, group, consumer.Name, pending.Id, context.NowMs, pending.Deliveries);
                 }
             }

@@ -3,9 +3,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>The arguments IDS count id….</summary>
-/// <param name="First">The argument with the first id.</param>
-/// <param name="Count">Number of ids.</param>
+/// <summary>A stream command's list of entry ids, given as IDS count id….</summary>
+/// <param name="First">The argument index of the first entry id.</param>
+/// <param name="Count">The number of entry ids in the list.</param>
 internal readonly record struct IdList(int First, int Count)
 {
     /// <summary>
@@ -45,7 +45,7 @@ internal readonly record struct IdList(int First, int Count)
         return true;
     }
 
-    /// <summary>An id by its number, after <see cref="TryCheck"/>.</summary>
+    /// <summary>The entry id at a position in the list. Call <see cref="TryCheck"/> first.</summary>
     public StreamId At(CommandContext context, int number)
     {
         StreamIdText.TryParse(context.Args[First + number], isStrict: true, 0, out StreamId id, out _);

@@ -72,7 +72,7 @@ internal static class IdempotencyCommands
         context.Reply.Ok();
     }
 
-    /// <summary>A stream's state, with the server's limits if it has none of its own.</summary>
+    /// <summary>A stream's idempotency state, with the server's default limits if the stream has none of its own.</summary>
     public static IdempotencyState IdempotencyOf(this CommandContext context, StreamView stream) => stream.Idempotency.HasLimits
         ? stream.Idempotency
         : stream.Idempotency with
@@ -104,7 +104,7 @@ internal static class IdempotencyCommands
         return true;
     }
 
-    /// <summary>Records an id and propagates that.</summary>
+    /// <summary>Records a producer's idempotent id in a stream, and propagates the record.</summary>
     public static void RecordIdempotentId(
         this CommandContext context, in StreamEditor stream, ReadOnlySpan<byte> producer, scoped ReadOnlySpan<byte> name, StreamId entryId)
     {
@@ -125,7 +125,7 @@ internal static class IdempotencyCommands
         context.PropagateId(entryId);
     }
 
-    /// <summary>Removes some expired ids in each database. False if there was nothing to do.</summary>
+    /// <summary>Removes some expired idempotent ids in each database. Returns false if there was nothing to do.</summary>
     public static bool ExpireSome(Store store, long nowMs)
     {
         bool hasWorked = false;
@@ -166,7 +166,7 @@ internal static class IdempotencyCommands
         return true;
     }
 
-    /// <summary>A limit that is not given is 0.</summary>
+    /// <summary>Parses XCFGSET's IDMP-DURATION and IDMP-MAXSIZE; a missing limit is 0.</summary>
     private static bool TryReadLimits(CommandContext context, out int durationSeconds, out int maxSize)
     {
         durationSeconds = 0;

@@ -11,7 +11,7 @@ internal static class RadixTreeSize
 {
     private const int KeySize = 16;
 
-    /// <summary>The number of nodes; of an empty tree 1.</summary>
+    /// <summary>The number of radix tree nodes that Redis would need for a stream's keys; 1 for an empty tree.</summary>
     public static long NodesFor(StreamNodes keys)
     {
         // A branch is identified by its depth. The stack holds the branches on the path to the last key.

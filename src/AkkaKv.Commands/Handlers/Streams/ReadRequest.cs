@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>The arguments of XREAD and XREADGROUP: [GROUP group consumer] [COUNT n] [BLOCK ms] [CLAIM ms] [NOACK] STREAMS key… id….</summary>
 internal struct ReadRequest
 {
-    /// <summary>Whether it is XREADGROUP.</summary>
+    /// <summary>Whether the request is XREADGROUP rather than XREAD.</summary>
     public bool IsForGroup;
 
     /// <summary>The argument index of the group's name, which the consumer's name follows; 0 if there is none.</summary>
@@ -31,10 +31,10 @@ internal struct ReadRequest
     /// <summary>The minimum idle time of entries to claim.</summary>
     public long MinIdleMs;
 
-    /// <summary>The argument with the first key.</summary>
+    /// <summary>The argument index of the first stream key.</summary>
     public int FirstKey;
 
-    /// <summary>How many keys, and as many ids.</summary>
+    /// <summary>The number of stream keys, which equals the number of ids.</summary>
     public int KeyCount;
 
     /// <summary>Parses all arguments except the ids. On failure the error is written.</summary>
@@ -68,9 +68,9 @@ internal struct ReadRequest
     /// Parses the id after which reading starts in each stream; <see cref="StreamId.Max"/> means the group's undelivered entries. On failure the error is
     /// written.
     /// </summary>
-    /// <param name="context">The command.</param>
-    /// <param name="ids">Gets the ids.</param>
-    /// <param name="hasWaited">The ids were read before, and <c>$</c> still means what it meant then.</param>
+    /// <param name="context">The running XREAD or XREADGROUP command.</param>
+    /// <param name="ids">Receives the start id for each stream.</param>
+    /// <param name="hasWaited">Whether the request was blocked, so that its ids were parsed before and <c>$</c> keeps its earlier meaning.</param>
     public readonly bool TryReadIds(CommandContext context, Span<StreamId> ids, bool hasWaited = false)
     {
         for (int i = 0; i < KeyCount; i++)
@@ -86,7 +86,7 @@ internal struct ReadRequest
         return true;
     }
 
-    /// <summary>Whether an id is <c>+</c>.</summary>
+    /// <summary>Whether any requested id is <c>+</c>, which asks for a stream's last entry.</summary>
     public readonly bool AsksForLastEntry(CommandContext context)
     {
         for (int i = FirstKey + KeyCount; i < context.Args.Count; i++)
@@ -151,7 +151,7 @@ internal struct ReadRequest
         int left = context.Args.Count - index - 1;
         if (left > 0 && context.IsWord(index, "BLOCK"u8))
         {
-            // Other commands do not wait in a script; Redis 7.0 refuses these two there.
+            // In a script, other blocking commands just do not block, but Redis 7.0 refuses XREAD and XREADGROUP with BLOCK.
             if (context.IsInScript && !context.Settings.RepliesAsRedis8)
             {
                 context.Reply.Error($"ERR {ErrorText.Shown(context.Args[0])} command is not allowed with BLOCK option from scripts");

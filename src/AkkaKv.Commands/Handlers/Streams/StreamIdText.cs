@@ -11,9 +11,9 @@ internal static class StreamIdText
     private static ReadOnlySpan<byte> Invalid => "ERR Invalid stream ID specified as stream command argument"u8;
 
     /// <summary>Parses an explicit id. On failure the error is written.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="index">The argument.</param>
-    /// <param name="id">The id; without a sequence number 0 is taken for it.</param>
+    /// <param name="context">The running stream command.</param>
+    /// <param name="index">The index of the argument with the entry id.</param>
+    /// <param name="id">Receives the entry id; a missing sequence number is 0.</param>
     public static bool TryReadId(this CommandContext context, int index, out StreamId id)
     {
         if (TryParse(context.Args[index], isStrict: true, 0, out id, out bool hasSequence) && hasSequence)
@@ -83,11 +83,11 @@ internal static class StreamIdText
         return false;
     }
 
-    /// <summary>Reads a whole text; as in C, a zero byte ends it.</summary>
-    /// <param name="text">The text.</param>
+    /// <summary>Parses a whole text as an entry id. As in C, a zero byte ends the text.</summary>
+    /// <param name="text">The text of the entry id.</param>
     /// <param name="isStrict">Whether "-" and "+" are refused.</param>
-    /// <param name="missingSequence">The sequence number if there is none.</param>
-    /// <param name="id">The id.</param>
+    /// <param name="missingSequence">The sequence number to use if the id has none.</param>
+    /// <param name="id">Receives the parsed entry id.</param>
     /// <param name="hasSequence">False if the sequence number is "*".</param>
     internal static bool TryParse(ReadOnlySpan<byte> text, bool isStrict, ulong missingSequence, out StreamId id, out bool hasSequence)
     {

@@ -116,7 +116,7 @@ internal static class StreamInfoCommands
         return true;
     }
 
-    /// <summary>Begins the map, to which the caller adds <paramref name="moreFields"/>.</summary>
+    /// <summary>Begins the reply map of XINFO STREAM, to which the caller adds <paramref name="moreFields"/> fields.</summary>
     private static void ReplyState(CommandContext context, StreamView stream, int moreFields)
     {
         ReplyWriter reply = context.Reply;

@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>Propagates the results of deliveries, as commands that do not depend on the time or on other readers.</summary>
 internal static class StreamPropagation
 {
-    /// <summary>A larger payload could overflow the output buffer of every replica.</summary>
+    /// <summary>The largest stream that is propagated as RESTORE. A larger payload could overflow every replica's output buffer.</summary>
     private const long RestoredSizeMax = 32 * 1024 * 1024;
 
     /// <summary>Propagates an entry's pending state: its consumer and delivery time, or its removal if the entry was deleted.</summary>
@@ -18,7 +18,7 @@ internal static class StreamPropagation
         context.PropagatePending(key, group, consumer, text[..id.Write(text)], deliveredAtMs, deliveries);
     }
 
-    /// <summary>As the other overload, with the id as a client wrote it.</summary>
+    /// <summary>Propagates an entry's pending state, with the entry id as the client wrote it.</summary>
     public static void PropagatePending(
         this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> consumer, ReadOnlySpan<byte> id, long deliveredAtMs,
         long deliveries)

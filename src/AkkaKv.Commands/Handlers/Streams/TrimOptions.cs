@@ -26,7 +26,7 @@ internal struct TrimOptions
     /// <summary>IDMPAUTO: the idempotent id is derived from the fields. With IDMP it is the argument after the producer.</summary>
     public bool DerivesIdempotentId;
 
-    /// <summary>XADD's NOMKSTREAM.</summary>
+    /// <summary>XADD's NOMKSTREAM: a missing stream is not created.</summary>
     public bool IsForExistingOnly;
 
     /// <summary>The argument with XADD's id.</summary>
@@ -35,10 +35,10 @@ internal struct TrimOptions
     /// <summary>The id that XADD was given, if one was.</summary>
     public StreamId Id;
 
-    /// <summary>XADD's id is "*".</summary>
+    /// <summary>Whether XADD's id is "*", so that the server generates it.</summary>
     public bool IsAutomatic;
 
-    /// <summary>XADD's id was given with its sequence number.</summary>
+    /// <summary>Whether XADD's id was given with its sequence number.</summary>
     public bool HasSequence;
 
     /// <summary>Whether the stream is trimmed.</summary>
@@ -114,7 +114,7 @@ internal struct TrimOptions
                     return false;
                 }
 
-                // Redis propagates these options with the id that it has chosen.
+                // A master may send IDMP or IDMPAUTO with an explicit id, because Redis propagates them with the id that it chose.
                 if (options.ProducerArgument > 0 && !context.IsReplicated)
                 {
                     context.Reply.Error("ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs"u8);

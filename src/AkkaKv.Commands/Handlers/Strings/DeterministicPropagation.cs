@@ -61,7 +61,7 @@ internal static class DeterministicPropagation
         }
     }
 
-    /// <summary>HPEXPIREAT key time FIELDS 1 field.</summary>
+    /// <summary>Propagates a hash field's expiry as HPEXPIREAT key time FIELDS 1 field.</summary>
     public static void ExpireField(CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> field, long expireAtMs)
     {
         context.PropagateInstead(6);
@@ -73,7 +73,7 @@ internal static class DeterministicPropagation
         context.PropagateArgument(field);
     }
 
-    /// <summary>DEL key, or UNLINK where the configuration wants values to be freed lazily.</summary>
+    /// <summary>Propagates a deletion as DEL, or as UNLINK if the value is to be freed lazily.</summary>
     public static void Delete(CommandContext context, ReadOnlySpan<byte> key, bool lazily) =>
         context.PropagateInstead(lazily ? "UNLINK"u8 : "DEL"u8, key);
 
@@ -97,7 +97,7 @@ internal static class DeterministicPropagation
         }
     }
 
-    /// <summary>EXPIRE and its relatives as PEXPIREAT, with the conditions that the client gave.</summary>
+    /// <summary>Propagates a command of the EXPIRE family as PEXPIREAT, with the client's conditions.</summary>
     public static void AsPexpireAt(CommandContext context, long expireAtMs)
     {
         Arguments arguments = context.Args;

@@ -9,13 +9,13 @@ internal struct IncrementRequest
 {
     private bool _hasIncrement;
 
-    /// <summary>BYFLOAT was given.</summary>
+    /// <summary>Whether INCREX has BYFLOAT.</summary>
     public bool IsFloat { get; private set; }
 
-    /// <summary>BYINT's number, or 1.</summary>
+    /// <summary>The integer increment from BYINT; 1 by default.</summary>
     public long Increment { get; private set; }
 
-    /// <summary>BYFLOAT's number.</summary>
+    /// <summary>The floating-point increment from BYFLOAT.</summary>
     public ExtendedFloat FloatIncrement { get; private set; }
 
     /// <summary>The index of LBOUND's number; 0 when there is none. Its type is known only after all options are read.</summary>
@@ -33,7 +33,7 @@ internal struct IncrementRequest
     /// <summary>The expiry option: a time, PERSIST or none.</summary>
     public StringOptions Expiry { get; private set; }
 
-    /// <summary>On failure the error is written and false returned.</summary>
+    /// <summary>Parses INCREX's options. On failure, writes the error and returns false.</summary>
     public static bool TryRead(CommandContext context, out IncrementRequest request)
     {
         request = new IncrementRequest { Increment = 1 };

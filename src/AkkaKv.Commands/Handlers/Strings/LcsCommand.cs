@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Strings;
 /// <summary>LCS key1 key2 [LEN | IDX [MINMATCHLEN n] [WITHMATCHLEN]]: the longest common subsequence of two strings.</summary>
 internal static class LcsCommand
 {
-    /// <summary>Runs the command.</summary>
+    /// <summary>Runs LCS.</summary>
     public static void Run(CommandContext context)
     {
         Entry first = context.LookupRead(context.Args[1]);

@@ -18,7 +18,7 @@ public sealed class LongestCommonSubsequence
     private readonly int _firstLength;
     private readonly int _secondLength;
 
-    /// <summary>Fills the table; the caller has checked <see cref="TableBytes"/>.</summary>
+    /// <summary>Fills the LCS length table for two strings. The caller has checked its size with <see cref="TableBytes"/>.</summary>
     public LongestCommonSubsequence(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
     {
         _firstLength = first.Length;
@@ -43,7 +43,7 @@ public sealed class LongestCommonSubsequence
     /// <summary>The memory that the table takes for strings of these lengths.</summary>
     public static long TableBytes(long firstLength, long secondLength) => (firstLength + 1) * (secondLength + 1) * sizeof(uint);
 
-    /// <summary>The subsequence itself.</summary>
+    /// <summary>The bytes of the longest common subsequence.</summary>
     public byte[] Text(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
     {
         byte[] text = new byte[Length];

@@ -69,7 +69,7 @@ internal static class SetCommands
         }
     }
 
-    /// <summary>Whether the conditions hold for the old value. False when an error was answered.</summary>
+    /// <summary>Tests SET's conditions against the key's old value. Returns false after writing an error.</summary>
     private static bool TryTest(CommandContext context, in StringOptions options, Entry old, out bool holds)
     {
         holds = !options.Has(old.Exists ? StringFlags.IfAbsent : StringFlags.IfPresent | StringFlags.IfEqual | StringFlags.IfDigestEqual);
@@ -83,7 +83,7 @@ internal static class SetCommands
         ReadOnlySpan<byte> key = context.Args[1];
         ReadOnlySpan<byte> value = context.Args[2];
 
-        // Redis 7.0 stores such a key, and lets it expire.
+        // Redis 8 does not store a key whose expiry is already past; Redis 7.0 stores it and lets it expire.
         if (options.HasExpiry && context.Settings.RepliesAsRedis8 && ExpiryChange.IsAlreadyPast(context, expireAtMs))
         {
             if (existed)

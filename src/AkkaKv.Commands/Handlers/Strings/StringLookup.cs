@@ -6,14 +6,14 @@ namespace AkkaKv.Commands.Handlers.Strings;
 /// <summary>Lookup and storage helpers for the string commands. A method that returns false has written the error.</summary>
 internal static class StringLookup
 {
-    /// <summary>The key for reading; it may be missing. False: it holds no string.</summary>
+    /// <summary>Looks up a string key for reading; it may be missing. If it has another type, writes the error and returns false.</summary>
     public static bool TryReadString(this CommandContext context, ReadOnlySpan<byte> key, out Entry entry)
     {
         entry = context.LookupRead(key);
         return context.IsStringOrMissing(entry);
     }
 
-    /// <summary>The key for writing; it may be missing. False: it holds no string.</summary>
+    /// <summary>Looks up a string key for writing; it may be missing. If it has another type, writes the error and returns false.</summary>
     public static bool TryWriteString(this CommandContext context, ReadOnlySpan<byte> key, out Entry entry)
     {
         entry = context.LookupWrite(key);
@@ -26,7 +26,7 @@ internal static class StringLookup
     public static long SizeLimit(this CommandContext context) =>
         context.IsReplicated ? Database.MaxLength : context.Settings.ProtoMaxBulkLength;
 
-    /// <summary>Whether a value may become that long; checked before memory is taken for it.</summary>
+    /// <summary>Whether a string may grow by <paramref name="added"/> bytes within the size limit; checked before memory is allocated.</summary>
     public static bool FitsSizeLimit(this CommandContext context, long length, long added)
     {
         if (length <= context.SizeLimit() - added)
@@ -102,11 +102,11 @@ internal static class StringLookup
         return value;
     }
 
-    /// <summary>The answer to an expiry that is not positive or too far away.</summary>
+    /// <summary>Writes the error for an expiry that is not positive or is too far away.</summary>
     public static void ReplyInvalidExpiry(this CommandContext context) =>
         context.Reply.Error($"ERR invalid expire time in '{context.Row.FullName}' command");
 
-    /// <summary>The type check of an entry that was looked up.</summary>
+    /// <summary>Whether an entry is a string or missing. If it has another type, writes the error.</summary>
     public static bool IsStringOrMissing(this CommandContext context, Entry entry)
     {
         if (!entry.Exists || entry.Type == DataType.String)

@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Strings;
 [Flags]
 public enum StringFlags
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No option was given.</summary>
     None = 0,
 
     /// <summary>NX: only if the key does not exist.</summary>
@@ -83,7 +83,7 @@ public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgumen
         TryParse(arguments, 2, forSet: false, mixesTimes: false, out options);
 
     /// <summary>Reads MSETEX's options, which are SET's without GET and comparisons; false is Redis's "syntax error".</summary>
-    /// <param name="arguments">The request.</param>
+    /// <param name="arguments">The arguments of MSETEX.</param>
     /// <param name="first">The argument index after the last value.</param>
     /// <param name="mixesTimes">Whether PXAT may follow another time. Of a repeated EX, Redis and Valkey propagate only the last one as PXAT.</param>
     /// <param name="options">The parsed options.</param>

@@ -19,7 +19,7 @@ internal static class ValueCondition
         : Ascii.EqualsIgnoreCase(word, "IFDNE"u8) ? StringFlags.IfDigestNotEqual
         : StringFlags.None;
 
-    /// <summary>Fills <paramref name="digest"/>, which has <see cref="DigestLength"/> bytes.</summary>
+    /// <summary>Writes a value's hexadecimal digest into <paramref name="digest"/>, which has <see cref="DigestLength"/> bytes.</summary>
     public static void WriteDigest(ReadOnlySpan<byte> value, Span<byte> digest) =>
         Utf8Formatter.TryFormat(XxHash3.HashToUInt64(value), digest, out _, new StandardFormat('x', DigestLength));
 

@@ -12,7 +12,7 @@ internal static class TDigestReadCommands
     private const long RankInEmptyDigest = -2;
     private const long RankBeforeFirst = -1;
 
-    /// <summary>Reads one argument. False: the error is written.</summary>
+    /// <summary>Parses one numeric argument of a TDIGEST query. On failure, writes the error and returns false.</summary>
     private delegate bool ArgumentReader(CommandContext context, ReadOnlySpan<byte> text, out double argument);
 
     private delegate void Answer(ReplyWriter reply, TDigestView digest, double argument);
@@ -95,7 +95,7 @@ internal static class TDigestReadCommands
         context.ReplyField("Memory usage"u8, sizeof(long) + (2L * sizeof(double) * digest.Capacity));
     }
 
-    /// <summary>Finds the digest that an argument names. False: the error is written.</summary>
+    /// <summary>Looks up the t-digest that an argument names. On failure, writes the error and returns false.</summary>
     public static bool TryFind(CommandContext context, int index, bool forWrite, out Entry entry) =>
         context.TryFindSketch(index, DataType.TDigest, forWrite, "ERR T-Digest: key does not exist"u8, out entry);
 

@@ -116,7 +116,7 @@ internal static class TDigestWriteCommands
         }
     }
 
-    /// <summary>The compression is 0 if none is given. As in Redis, other words are ignored beside a known one.</summary>
+    /// <summary>Parses TDIGEST.MERGE's options; a missing compression is 0. As in Redis, unknown words are ignored if a known option is present.</summary>
     private static bool TryReadMergeOptions(CommandContext context, int start, out long compression, out bool overrides)
     {
         int compressionAt = context.IndexOfWord(start, "COMPRESSION"u8);

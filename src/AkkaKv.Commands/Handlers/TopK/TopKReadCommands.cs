@@ -83,7 +83,7 @@ internal static class TopKReadCommands
         context.Reply.Double(list.Decay);
     }
 
-    /// <summary>Finds the list that the first argument names. False: the error is written.</summary>
+    /// <summary>Looks up the top-k list that the first argument names. On failure, writes the error and returns false.</summary>
     public static bool TryFind(CommandContext context, bool forWrite, out Entry entry) =>
         context.TryFindSketch(1, DataType.TopK, forWrite, "TopK: key does not exist"u8, out entry);
 

@@ -13,7 +13,7 @@ internal static class TopKWriteCommands
     private const int DefaultDepth = 7;
     private const double DefaultDecay = 0.9;
 
-    // The blanks are in Redis's text, too.
+    // The error for an invalid increment, with the same extra blanks as in Redis.
     private static ReadOnlySpan<byte> BadIncrement =>
         "TopK: increment must be an integer greater or equal to 0                            and smaller or equal to 100,000"u8;
 
@@ -81,7 +81,7 @@ internal static class TopKWriteCommands
             end += 2;
         }
 
-        // A replica would treat the error as divergence.
+        // A replicated command reports no bad increment, because a replica would treat the error as divergence.
         bool reportsError = end < args.Count && !context.IsReplicated;
         var list = new TopKEditor(context.Database, entry);
         context.Reply.Array(((end - FirstItem) / 2) + (reportsError ? 1 : 0));
@@ -114,7 +114,7 @@ internal static class TopKWriteCommands
         }
     }
 
-    /// <summary>Assumes that as many items as possible enter the list, so that the command cannot fail halfway.</summary>
+    /// <summary>Checks the memory for adding items to a top-k list. Assumes that as many as possible enter the list, so that the command cannot fail halfway.</summary>
     private static bool HasRoomForItems(CommandContext context, Entry entry, int step)
     {
         (long total, long longest) = (0, 0);

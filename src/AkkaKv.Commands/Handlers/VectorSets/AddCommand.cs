@@ -107,7 +107,7 @@ internal static class AddCommand
 
     private static bool MayCreate(CommandContext context, VectorSetShape shape)
     {
-        // The rest of the shape was checked when it was read.
+        // Only the projection's size can be invalid here; the set's other parameters were checked during parsing.
         if (!shape.IsValid)
         {
             context.Reply.Error(
@@ -117,7 +117,7 @@ internal static class AddCommand
         return shape.IsValid;
     }
 
-    /// <summary>Turns the given vector into the one to store.</summary>
+    /// <summary>Checks and projects the client's vector, giving the vector to store.</summary>
     private static bool TryPrepare(CommandContext context, VectorSetShape shape, ref Span<float> vector)
     {
         if (!LargeAllocationCheck.Allows(context, (shape.Dimensions * sizeof(float)) + (shape.M * BytesPerM)))
@@ -131,7 +131,7 @@ internal static class AddCommand
             return true;
         }
 
-        // A Redis master accepts such a vector. Its element must exist here too.
+        // A Redis master accepts a non-finite vector, so its replica must create the element too, with a zero vector.
         vector.Clear();
         return context.Require(context.IsReplicated, VectorArguments.InvalidVector);
     }

@@ -66,7 +66,7 @@ internal static class ElementCommands
         }
     }
 
-    /// <summary>Finds the element that the second argument names. False: a null or an error is written.</summary>
+    /// <summary>Finds the vector set element that the second argument names. If there is none, writes a null or an error and returns false.</summary>
     public static bool TryFind(CommandContext context, out VectorSetShape shape, out VectorElement element)
     {
         shape = default;

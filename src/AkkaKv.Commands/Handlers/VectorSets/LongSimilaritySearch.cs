@@ -14,7 +14,7 @@ namespace AkkaKv.Commands.Handlers.VectorSets;
 /// </summary>
 internal sealed class LongSimilaritySearch
 {
-    // A filter can cost much more than a comparison, and so can an element that is copied.
+    // The most comparisons per step for a search with a filter or many results, because filtering or copying an element costs much more than comparing it.
     private const int CostlyComparisonsPerStep = 32;
     private const int ManyResults = 100;
     private const int ResultsPerStep = 256;
@@ -41,7 +41,7 @@ internal sealed class LongSimilaritySearch
             ? entry.ReadVectorSet()
             : throw new RepeatRequestException();
 
-    /// <summary>Answers the running command, now or later. As in Redis, there is no time limit.</summary>
+    /// <summary>Starts an incremental VSIM search, which replies now or later. As in Redis, there is no time limit.</summary>
     public static void Start(CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options)
     {
         var search = new LongSimilaritySearch(context, set, query, limits, options);

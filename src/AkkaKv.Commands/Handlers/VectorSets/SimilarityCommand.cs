@@ -52,7 +52,7 @@ internal static class SimilarityCommand
         }
     }
 
-    /// <summary>Returns false if the search must be short but is not. A filter's cost is known only by trying.</summary>
+    /// <summary>Runs VSIM in one go. Returns false if the search must be short but is not; a filter's cost is known only by trying.</summary>
     private static bool TryAnswerAtOnce(
         CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options, bool mustBeShort)
     {

@@ -8,7 +8,7 @@ internal struct SimilarityOptions()
     public long Count = 10;
     public long Ef = 100;
 
-    /// <summary>FILTER-EF; 0 if it is not given.</summary>
+    /// <summary>The search effort allowed for a filter, from FILTER-EF; 0 if not given.</summary>
     public long Effort;
     public double Epsilon = double.PositiveInfinity;
     public bool WithScores;

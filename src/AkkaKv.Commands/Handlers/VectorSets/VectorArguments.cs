@@ -27,7 +27,7 @@ internal static class VectorArguments
         return context.Require(isRead, InvalidVector);
     }
 
-    /// <summary>Whether the components and the length are finite, so that every distance to it is a number.</summary>
+    /// <summary>Whether a vector's components and length are finite, so that every distance to the vector is a number.</summary>
     public static bool IsMeasurable(ReadOnlySpan<float> vector)
     {
         double squaredLength = 0;

@@ -21,7 +21,7 @@ internal sealed class VectorWorkspace
     /// <summary>The ranks that VRANDMEMBER has drawn.</summary>
     public HashSet<int> Drawn { get; } = [];
 
-    /// <summary>Room for a vector. A command has one at a time.</summary>
+    /// <summary>Returns the reused buffer for a command's input vector. A command can use one at a time.</summary>
     public Span<float> Vector(int dimensions) => Room(ref _input, dimensions);
 
     public Span<float> Project(ReadOnlySpan<float> vector, int dimensions)

@@ -61,7 +61,7 @@ internal sealed class CircleCondition(MatchContext context, CircleNode node) : N
 
 internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode node) : Condition(context, node.Weight)
 {
-    // A vector range's size is unknown before the search. So a filter that leaves less than 1/n of the vectors is read instead of the graph.
+    // A vector range is estimated to match 1/n of the vectors. A filter with fewer candidates is read instead of the graph.
     private const int GraphShare = 16;
 
     private readonly VectorQuery _query = new(context.Index.VectorsOf(node.Field), node.Vector);

@@ -10,11 +10,11 @@ namespace AkkaKv.Commands.Handlers.Server.Debugging;
 /// <summary>The DEBUG subcommands that digest, reload or generate data.</summary>
 internal static class DebugData
 {
-    /// <summary>DIGEST.</summary>
+    /// <summary>DEBUG DIGEST: replies with a digest of the whole data set.</summary>
     public static void Digest(CommandContext context) =>
         context.Reply.SimpleString(Encoding.ASCII.GetBytes(DataDigest.Of(context.Store, context.Settings.RepliesAsRedis8)));
 
-    /// <summary>DIGEST-VALUE [key ...].</summary>
+    /// <summary>DEBUG DIGEST-VALUE [key ...].</summary>
     public static void DigestValues(CommandContext context)
     {
         int count = context.Args.Count - 2;
@@ -26,7 +26,7 @@ internal static class DebugData
         }
     }
 
-    /// <summary>RELOAD [MERGE] [NOFLUSH] [NOSAVE].</summary>
+    /// <summary>DEBUG RELOAD [MERGE] [NOFLUSH] [NOSAVE].</summary>
     public static void Reload(CommandContext context)
     {
         var options = new ReloadOptions(Saves: true, Flushes: true, Merges: false);
@@ -60,7 +60,7 @@ internal static class DebugData
         context.Reply.Ok();
     }
 
-    /// <summary>LOADAOF.</summary>
+    /// <summary>DEBUG LOADAOF: reloads the data from the append-only file.</summary>
     public static void LoadAof(CommandContext context)
     {
         if (context.Engine.Server.LoadAof() is { } error)
@@ -73,7 +73,7 @@ internal static class DebugData
         context.Reply.Ok();
     }
 
-    /// <summary>POPULATE count [prefix [size]].</summary>
+    /// <summary>DEBUG POPULATE count [prefix [size]].</summary>
     public static void Populate(CommandContext context)
     {
         Arguments args = context.Args;

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Server.Debugging;
 /// <summary>DEBUG PROTOCOL: a reply of every type that RESP3 has, for the tests of client libraries.</summary>
 internal static class DebugProtocol
 {
-    /// <summary>The names of the types.</summary>
+    /// <summary>The reply type names that DEBUG PROTOCOL accepts.</summary>
     public const string Types = "string|integer|double|bignum|null|array|set|map|attrib|push|verbatim|true|false";
 
     public static void Write(CommandContext context)

@@ -7,12 +7,12 @@ namespace AkkaKv.Commands.Handlers.Server.Debugging;
 /// <summary>The subcommands of DEBUG that change how the server behaves.</summary>
 internal static class DebugSwitches
 {
-    /// <summary>Redis's bound: a plain node's length has 32 bits, with some room left.</summary>
+    /// <summary>Redis's maximum for QUICKLIST-PACKED-THRESHOLD: a little below the 32-bit length limit of a plain node.</summary>
     private const long PackedThresholdMax = (1L << 32) - (1L << 20);
 
     private const double SleepMaxSeconds = 86400;
 
-    /// <summary>SLEEP seconds. As in Redis, a non-numeric argument means 0.</summary>
+    /// <summary>DEBUG SLEEP seconds. As in Redis, a non-numeric argument means 0.</summary>
     public static void Sleep(CommandContext context)
     {
         if (Utf8Parser.TryParse(context.Args[2], out double seconds, out _) && seconds > 0)
@@ -23,35 +23,35 @@ internal static class DebugSwitches
         context.Reply.Ok();
     }
 
-    /// <summary>SET-ACTIVE-EXPIRE 0|1.</summary>
+    /// <summary>DEBUG SET-ACTIVE-EXPIRE 0|1.</summary>
     public static void SetActiveExpire(CommandContext context)
     {
         context.Settings.ActiveExpire = IsOn(context, 2);
         context.Reply.Ok();
     }
 
-    /// <summary>PAUSE-CRON 0|1.</summary>
+    /// <summary>DEBUG PAUSE-CRON 0|1.</summary>
     public static void PauseCron(CommandContext context)
     {
         context.Settings.PausesCron = IsOn(context, 2);
         context.Reply.Ok();
     }
 
-    /// <summary>SET-DISABLE-DENY-SCRIPTS 0|1.</summary>
+    /// <summary>DEBUG SET-DISABLE-DENY-SCRIPTS 0|1.</summary>
     public static void AllowDeniedInScripts(CommandContext context)
     {
         context.Settings.AllowsDeniedInScripts = IsOn(context, 2);
         context.Reply.Ok();
     }
 
-    /// <summary>SET-SKIP-CHECKSUM-VALIDATION 0|1.</summary>
+    /// <summary>DEBUG SET-SKIP-CHECKSUM-VALIDATION 0|1.</summary>
     public static void SkipChecksums(CommandContext context)
     {
         context.Settings.SkipsPayloadChecksums = IsOn(context, 2);
         context.Reply.Ok();
     }
 
-    /// <summary>QUICKLIST-PACKED-THRESHOLD size.</summary>
+    /// <summary>DEBUG QUICKLIST-PACKED-THRESHOLD size.</summary>
     public static void SetPackedThreshold(CommandContext context)
     {
         if (!MemorySize.TryParse(System.Text.Encoding.Latin1.GetString(context.Args[2]), out long length) || length > PackedThresholdMax)
@@ -64,7 +64,7 @@ internal static class DebugSwitches
         context.Reply.Ok();
     }
 
-    /// <summary>CHANGE-REPL-ID.</summary>
+    /// <summary>DEBUG CHANGE-REPL-ID: gives the node a new replication id.</summary>
     public static void ChangeReplicationId(CommandContext context)
     {
         context.Engine.Replication.Diverged();
@@ -85,7 +85,7 @@ internal static class DebugSwitches
         context.Reply.Ok();
     }
 
-    /// <summary>REPLYBUFFER PEAK-RESET-TIME|RESIZING value.</summary>
+    /// <summary>DEBUG REPLYBUFFER PEAK-RESET-TIME|RESIZING value.</summary>
     public static void ReplyBuffer(CommandContext context)
     {
         if (context.IsWord(2, "PEAK-RESET-TIME"u8))

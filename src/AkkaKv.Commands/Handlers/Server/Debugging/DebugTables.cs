@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.Server.Debugging;
 /// <summary>The subcommands of DEBUG that show hash tables and memory.</summary>
 internal static class DebugTables
 {
-    /// <summary>HTSTATS database. Expiries have no hash table here.</summary>
+    /// <summary>DEBUG HTSTATS database: describes the keys' hash table. Unlike in Redis, expiries have no hash table.</summary>
     public static void DescribeDatabase(CommandContext context)
     {
         if (!context.TryReadInteger(2, out long index))
@@ -38,7 +38,7 @@ internal static class DebugTables
         Write(context, $"[Dictionary HT]\n{shape}[Expires HT]\nA heap of {database.ExpiringCount} keys, the next one to expire first\n");
     }
 
-    /// <summary>HTSTATS-KEY key.</summary>
+    /// <summary>DEBUG HTSTATS-KEY key: describes a value's hash table.</summary>
     public static void DescribeValue(CommandContext context)
     {
         Entry entry = context.Database.Find(context.Args[2]);
@@ -73,7 +73,7 @@ internal static class DebugTables
         Write(context, shape.ToString());
     }
 
-    /// <summary>JMAP.</summary>
+    /// <summary>DEBUG JMAP: reports the memory usage of the store and of each database.</summary>
     public static void DescribeHeaps(CommandContext context)
     {
         Store store = context.Store;

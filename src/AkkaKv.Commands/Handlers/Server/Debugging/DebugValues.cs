@@ -18,7 +18,7 @@ internal static class DebugValues
     private const int WarningLevel = 3;
     private const int EncodedListpackOverhead = 7;
 
-    /// <summary>OBJECT key [FAST].</summary>
+    /// <summary>DEBUG OBJECT key [FAST]: describes how a value is stored.</summary>
     public static void Describe(CommandContext context)
     {
         if (context.Args.Count == 4 && !context.IsWord(3, "FAST"u8))
@@ -45,7 +45,7 @@ internal static class DebugValues
         context.Reply.SimpleString(Encoding.ASCII.GetBytes(line));
     }
 
-    /// <summary>LISTPACK key.</summary>
+    /// <summary>DEBUG LISTPACK key: writes a value's listpack to the log.</summary>
     public static void LogListpack(CommandContext context)
     {
         if (!TryFind(context, out Entry entry))
@@ -82,7 +82,7 @@ internal static class DebugValues
         context.Reply.SimpleString("Listpack structure printed on stdout"u8);
     }
 
-    /// <summary>QUICKLIST key [0|1].</summary>
+    /// <summary>DEBUG QUICKLIST key [0|1]: writes a list's nodes to the log.</summary>
     public static void LogQuicklist(CommandContext context)
     {
         if (!TryFind(context, out Entry entry))
@@ -117,7 +117,7 @@ internal static class DebugValues
         context.Reply.SimpleString("Quicklist structure printed on stdout"u8);
     }
 
-    /// <summary>LOG text.</summary>
+    /// <summary>DEBUG LOG text: writes the text to the server's log.</summary>
     public static void Log(CommandContext context)
     {
         Log(context, Encoding.UTF8.GetString(context.Args[2]));

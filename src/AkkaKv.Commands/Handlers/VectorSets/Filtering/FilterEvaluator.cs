@@ -10,13 +10,13 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
 
     private const int KeptLength = 4096;
 
-    /// <summary>As in Redis, a longer string converts to the number 0.</summary>
+    /// <summary>The longest string that a filter converts to a number. As in Redis, a longer string converts to 0.</summary>
     private const int NumberLengthMax = 255;
 
-    // There is an operator between any two operands.
+    // The most operands in a filter: about half its tokens, since an operator stands between any two.
     private const int OperandsMax = (FilterProgram.TokensMax / 2) + 1;
 
-    // A step is an operation, a comparison or some bytes that are searched, and takes a few nanoseconds.
+    // The base budget of a filtered search in steps. A step is an operation, a comparison or a few searched bytes, and takes a few nanoseconds.
     private const long StepsBase = 1 << 26;
     private const int StepsPerElement = 1024;
     private const int BytesPerStep = 16;

@@ -11,7 +11,7 @@ internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items
     private static readonly SearchValues<byte> NameBytes = Bytes(Letters + "0123456789_-");
     private static readonly SearchValues<byte> OperatorBytes = Bytes(Letters + "+-*%/!()<>=|&");
 
-    // No sign in an exponent: Redis has none.
+    // The bytes of a number in a filter. As in Redis, an exponent cannot have a sign.
     private static readonly SearchValues<byte> NumberBytes = Bytes("0123456789.eE");
 
     /// <summary>Longer operators come before their prefixes.</summary>

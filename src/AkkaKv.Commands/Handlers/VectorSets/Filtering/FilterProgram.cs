@@ -41,11 +41,11 @@ internal sealed class FilterProgram
     /// <summary>The items of all literal lists.</summary>
     public ReadOnlySpan<FilterValue> Items => CollectionsMarshal.AsSpan(_items);
 
-    /// <summary>The names of the fields that it reads, each once.</summary>
+    /// <summary>The distinct names of the attribute fields that the filter reads.</summary>
     public ReadOnlySpan<FilterValue> Fields => CollectionsMarshal.AsSpan(_fields);
 
-    /// <summary>Replaces the program.</summary>
-    /// <param name="text">The filter.</param>
+    /// <summary>Compiles a filter expression, replacing the previous program.</summary>
+    /// <param name="text">The text of VSIM's FILTER expression.</param>
     /// <param name="errorAt">Where a syntax error is. As in Redis, only a malformed token has a position other than 0.</param>
     public FilterProblem Compile(ReadOnlySpan<byte> text, out int errorAt)
     {

@@ -22,12 +22,12 @@ internal enum FilterValueKind
     AttributeList,
 }
 
-/// <summary>An operand. It points to strings and lists by position, so that nothing is copied or allocated for an element.</summary>
+/// <summary>An operand of a VSIM filter. It refers to strings and lists by position, so that nothing is copied or allocated per element.</summary>
 internal readonly record struct FilterValue(FilterValueKind Kind, int Start, int Length, double Number = 0)
 {
     public bool IsText => Kind is FilterValueKind.LiteralText or FilterValueKind.PlainText or FilterValueKind.UnescapedText;
 
-    /// <summary>Null, zero and the empty string are false.</summary>
+    /// <summary>Whether a filter value counts as true. Null, zero and the empty string are false.</summary>
     public bool IsTrue => Kind switch
     {
         FilterValueKind.Null => false,
