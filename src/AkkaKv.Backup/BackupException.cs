@@ -6,7 +6,7 @@ internal enum BackupFailureKind
     /// <summary>A server has refused a command, or the data cannot be represented.</summary>
     Other = 1,
 
-    /// <summary>The arguments cannot be used.</summary>
+    /// <summary>The command-line arguments are invalid.</summary>
     Usage = 2,
 
     /// <summary>A server or the store does not answer. Trying again may help.</summary>

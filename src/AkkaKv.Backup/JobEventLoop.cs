@@ -13,7 +13,7 @@ internal sealed class JobEventLoop(Machine machine, ILog log) : SynchronizationC
 
     public ILog Log => log;
 
-    /// <summary>Monotonic milliseconds.</summary>
+    /// <summary>The current time of the monotonic clock, in milliseconds.</summary>
     public long NowMs => machine.Clock.MonotonicMs;
 
     /// <summary>Starts a job on the loop. Safe from any thread.</summary>
@@ -34,7 +34,7 @@ internal sealed class JobEventLoop(Machine machine, ILog log) : SynchronizationC
         return outcome.Task;
     }
 
-    /// <summary>Runs a step after those that are waiting. Safe from any thread. Tokens must be cancelled in such a step.</summary>
+    /// <summary>Queues a step on the job's event loop. Safe from any thread. Cancellation tokens must be cancelled in such a step.</summary>
     public void Post(Action step) => _steps.Post(() =>
     {
         var outer = Current;

@@ -3,13 +3,13 @@ namespace AkkaKv.Backup;
 /// <summary>The progress of a job. The job writes it on its loop, and the command line reads it there for the terminal, JSON and metrics.</summary>
 internal sealed class JobProgress
 {
-    /// <summary>One lower-case word, such as "verifying" or "following".</summary>
+    /// <summary>The job's current phase as one lower-case word, such as "verifying" or "following".</summary>
     public string Phase { get; private set; } = "starting";
 
-    /// <summary>The bytes of this phase that are done.</summary>
+    /// <summary>The bytes processed so far in the job's current phase.</summary>
     public long DoneBytes { get; set; }
 
-    /// <summary>The bytes of this phase in all, which may be an estimate; 0: unknown.</summary>
+    /// <summary>The total bytes of the job's current phase, possibly an estimate; 0: unknown.</summary>
     public long TotalBytes { get; set; }
 
     /// <summary>The archive or target has every write that was acknowledged before this Unix time; null: it is not complete yet.</summary>

@@ -5,7 +5,7 @@ internal sealed class LoopSignal(JobEventLoop loop)
 {
     private readonly List<TaskCompletionSource<bool>> _waiters = [];
 
-    /// <summary>Wakes all current waiters, in later steps.</summary>
+    /// <summary>Wakes all current waiters, which continue in later steps of the event loop.</summary>
     public void Notify()
     {
         foreach (var waiter in _waiters)
@@ -18,7 +18,7 @@ internal sealed class LoopSignal(JobEventLoop loop)
 
     public Task WaitAsync(CancellationToken stop) => WaitAsync(long.MaxValue, stop);
 
-    /// <summary>Returns false after the timeout.</summary>
+    /// <summary>Waits for the next notification. Returns false after the timeout.</summary>
     public async Task<bool> WaitAsync(long timeoutMs, CancellationToken stop)
     {
         var waiter = new TaskCompletionSource<bool>();

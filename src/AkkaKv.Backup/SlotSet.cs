@@ -15,7 +15,7 @@ internal sealed class SlotSet : IEquatable<SlotSet>
 
     public static SlotSet All { get; } = new([new SlotRange(0, KeySlot.Count - 1)]);
 
-    /// <summary>Ascending, with gaps between them.</summary>
+    /// <summary>The set's slot ranges in ascending order; no two are adjacent.</summary>
     public IReadOnlyList<SlotRange> Ranges { get; }
 
     public int Count => Ranges.Sum(range => range.Count);

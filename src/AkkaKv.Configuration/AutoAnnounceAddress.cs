@@ -53,7 +53,7 @@ internal static class AutoAnnounceAddress
         }
         catch (SocketException)
         {
-            // The name does not resolve, or not yet. Try another seed.
+            // The seed's name does not resolve, or not yet. Try another seed.
             return [];
         }
     }
@@ -74,7 +74,7 @@ internal static class AutoAnnounceAddress
             }
             catch (SocketException)
             {
-                // There is no route to this address.
+                // There is no route to this address of the seed.
             }
         }
 

@@ -11,10 +11,10 @@ internal static class ConfigRewriteLayer
     /// Applies each saved setting, unless the configuration's value has changed since it was saved. A damaged file is an error, so that a node never starts
     /// without settings that an operator has saved.
     /// </summary>
-    /// <param name="disk">The disk.</param>
+    /// <param name="disk">The disk that holds the settings saved by CONFIG REWRITE.</param>
     /// <param name="directory">The node's own directory.</param>
     /// <param name="effective">The configuration; the saved settings are applied to it.</param>
-    /// <param name="problems">Receives the errors.</param>
+    /// <param name="problems">Receives the configuration errors.</param>
     /// <returns>The paths of the saved settings that were applied, and of those that a changed configuration has overridden.</returns>
     public static (IReadOnlySet<string> Standing, IReadOnlyList<string> Overruled) Apply(
         IDisk disk, string directory, SettingsLayer effective, List<string> problems)

@@ -15,7 +15,7 @@ internal sealed record LoadedConfiguration
     /// <summary>One line for each error: where the setting was given, its path, and the expected value.</summary>
     public required IReadOnlyList<string> Problems { get; init; }
 
-    /// <summary>The typed settings.</summary>
+    /// <summary>The node's settings in typed form.</summary>
     public required NodeSettings? Settings { get; init; }
 
     /// <summary>The settings of the actor system that were given, for <c>ActorSystem.Create</c>.</summary>
@@ -35,10 +35,10 @@ internal sealed record LoadedConfiguration
 internal static partial class ConfigurationLoader
 {
     /// <summary>Loads and validates the configuration. User errors never throw; they are in <see cref="LoadedConfiguration.Problems"/>.</summary>
-    /// <param name="disk">Holds the files, and the node's directory.</param>
+    /// <param name="disk">The disk that holds the configuration files and the node's directory.</param>
     /// <param name="files">HOCON files, in the order of the command line.</param>
     /// <param name="sets">The values of --set: <c>path=value</c>.</param>
-    /// <param name="environment">Names and values of the environment.</param>
+    /// <param name="environment">The names and values of the environment variables.</param>
     public static LoadedConfiguration Load(IDisk disk, IReadOnlyList<string> files, IReadOnlyList<string> sets, IDictionary environment)
     {
         var problems = new List<string>();
@@ -64,7 +64,7 @@ internal static partial class ConfigurationLoader
     }
 
     /// <summary>Loads and validates settings that a host application passes instead of files, environment and command line.</summary>
-    /// <param name="disk">Holds the files, and the node's directory.</param>
+    /// <param name="disk">The disk that holds the configured files and the node's directory.</param>
     /// <param name="given">Path and text of each setting, and where it was given.</param>
     public static LoadedConfiguration Load(IDisk disk, IEnumerable<(string Path, string? Text, string Where)> given)
     {
@@ -79,10 +79,10 @@ internal static partial class ConfigurationLoader
     /// Loads the settings translated from a Redis configuration. They override the environment, which usually comes from the container image rather than from
     /// the user.
     /// </summary>
-    /// <param name="disk">Holds the files, and the node's directory.</param>
+    /// <param name="disk">The disk that holds the configured files and the node's directory.</param>
     /// <param name="defaults">The values for settings that are given nowhere else.</param>
     /// <param name="given">The settings from the Redis configuration.</param>
-    /// <param name="environment">Names and values of the environment.</param>
+    /// <param name="environment">The names and values of the environment variables.</param>
     public static LoadedConfiguration Load(IDisk disk, SettingsLayer defaults, SettingsLayer given, IDictionary environment)
     {
         var problems = new List<string>();
@@ -181,7 +181,7 @@ internal static partial class ConfigurationLoader
         return settings;
     }
 
-    /// <summary>The embedded reference.conf.</summary>
+    /// <summary>Returns the text of the embedded reference.conf.</summary>
     public static string ReferenceText()
     {
         using Stream stream = typeof(NodeSettings).Assembly.GetManifestResourceStream("reference.conf")

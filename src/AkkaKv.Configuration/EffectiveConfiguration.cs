@@ -9,9 +9,9 @@ namespace AkkaKv.Configuration;
 internal static class EffectiveConfiguration
 {
     /// <summary>Writes the section <c>akkakv</c>.</summary>
-    /// <param name="effective">The settings.</param>
-    /// <param name="output">Where to write.</param>
-    /// <param name="masksSecrets">Off only where the text is to be used as a configuration.</param>
+    /// <param name="effective">The merged settings to write.</param>
+    /// <param name="output">Receives the HOCON text.</param>
+    /// <param name="masksSecrets">Whether secrets are masked; false only if the text is to be used as a configuration.</param>
     public static void Write(SettingsLayer effective, TextWriter output, bool masksSecrets = true)
     {
         var open = new List<string>();

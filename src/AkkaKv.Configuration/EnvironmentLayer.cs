@@ -16,9 +16,9 @@ internal static partial class EnvironmentLayer
     private const string MasterDefaults = "akkakv.sentinel.master-defaults";
 
     /// <summary>Reads the variables that start with AKKAKV_; one that names no setting is a problem.</summary>
-    /// <param name="environment">Names and values, as of <see cref="Environment.GetEnvironmentVariables()"/>.</param>
+    /// <param name="environment">The environment variables, as returned by <see cref="Environment.GetEnvironmentVariables()"/>.</param>
     /// <param name="known">The settings of reference.conf and of the files.</param>
-    /// <param name="problems">Receives the errors.</param>
+    /// <param name="problems">Receives the errors in the environment variables.</param>
     public static SettingsLayer Read(IDictionary environment, SettingsLayer known, List<string> problems)
     {
         var layer = new SettingsLayer();
@@ -49,11 +49,11 @@ internal static partial class EnvironmentLayer
         return layer;
     }
 
-    /// <summary>The variable of a setting.</summary>
+    /// <summary>Returns the name of the environment variable for a setting.</summary>
     public static string VariableOf(string path) =>
         Prefix + path["akkakv.".Length..].ToUpperInvariant().Replace("\"", "").Replace('.', '_').Replace('-', '_');
 
-    /// <summary>The default of a setting, that of a watched master's setting included.</summary>
+    /// <summary>Returns the default value of a setting, including a watched master's settings.</summary>
     public static SettingEntry? DefaultOf(string path, SettingsLayer known)
     {
         if (known.Settings.TryGetValue(path, out (SettingEntry Entry, SettingSource Source) setting))
@@ -129,7 +129,7 @@ internal static partial class EnvironmentLayer
     private static bool IsServiceAddress(string name, string value) =>
         name.EndsWith("_PORT", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal);
 
-    /// <summary>The other variables that describe such a service: AKKAKV_SERVICE_HOST, AKKAKV_SERVICE_PORT_RESP, AKKAKV_PORT_6379_TCP_ADDR.</summary>
+    /// <summary>Matches the other variables by which container platforms describe a service: AKKAKV_SERVICE_HOST, AKKAKV_SERVICE_PORT_RESP, AKKAKV_PORT_6379_TCP_ADDR.</summary>
     [GeneratedRegex("_(SERVICE_HOST|SERVICE_PORT(_[A-Z0-9_]+)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)$")]
     private static partial Regex ServiceVariable();
 }

@@ -30,8 +30,8 @@ internal sealed class HoconLocator
 
     /// <summary>Calls <paramref name="found"/> with path and line of every key, in the text's order.</summary>
     /// <param name="text">The HOCON text.</param>
-    /// <param name="found">Path and line, counted from 1. A path given twice is reported twice.</param>
-    /// <param name="include">Path of the object that includes, and the name of the included file.</param>
+    /// <param name="found">Called with each key's path and 1-based line. A path given twice is reported twice.</param>
+    /// <param name="include">Called for each include, with the path of the including object and the name of the included file.</param>
     /// <returns>The unquoted values that run into a comment without a space, as in <c>abc#def</c>.</returns>
     public static IReadOnlyList<(string Path, int Line)> Locate(string text, Action<string, int> found, Action<string, string> include)
     {

@@ -21,18 +21,18 @@ internal interface INodeProcessEnvironment
     /// Opens the HTTP port for one run of the node. This happens before the node starts, so that liveness probes succeed during a long load. Returns null if
     /// there is none.
     /// </summary>
-    /// <exception cref="NodeStartException">The port cannot be opened.</exception>
+    /// <exception cref="NodeStartException">The HTTP port cannot be opened.</exception>
     IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node);
 
-    /// <summary>The node's ports are open and its data are loaded. Called once in each run of the node.</summary>
+    /// <summary>Called once in each run of the node, when its ports are open and its data is loaded.</summary>
     void OnServing();
 
-    /// <summary>The node keeps serving after a signal, because data would be lost.</summary>
+    /// <summary>Called when the node keeps serving after a stop signal, because stopping would lose data.</summary>
     void OnStopRefused();
 
     /// <summary>Tells the user why the node cannot start.</summary>
     void ReportError(string message);
 
-    /// <summary>The process is to exit. This is the last call.</summary>
+    /// <summary>Called last, when the node's process is about to exit.</summary>
     void OnExited(ProcessExit exit);
 }

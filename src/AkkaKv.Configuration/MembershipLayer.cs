@@ -16,7 +16,7 @@ internal static class MembershipLayer
     /// <summary>The distance from a data node's port to its sentinel's port, as with Redis's 6379 and 26379.</summary>
     private const int ToSentinelPort = 20_000;
 
-    /// <summary>Overrides the given settings with the derived ones. Both results are null if no cluster config file is set.</summary>
+    /// <summary>Overrides the given settings with those derived from the cluster config file. Both results are null if no such file is set.</summary>
     public static (ClusterMembership? Member, AwaitedCluster? Awaited) Apply(IDisk disk, SettingsLayer effective, List<string> problems)
     {
         if (TextOf(effective, FileAt) is not { Length: > 0 } name || problems.Count > 0)

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>The log lines of the process itself.</summary>
+/// <summary>The log lines about a node process's start, stop and configuration.</summary>
 internal static partial class NodeLog
 {
     /// <summary>The process has received a stop signal.</summary>

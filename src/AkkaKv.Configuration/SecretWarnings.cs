@@ -6,7 +6,7 @@ namespace AkkaKv.Configuration;
 /// <summary>Secrets that are probably not what their author meant. No output shows a secret, so nothing else would reveal the mistake.</summary>
 internal static partial class SecretWarnings
 {
-    /// <summary>One line for each, without any part of the secret.</summary>
+    /// <summary>Returns one warning for each suspicious secret, without any part of the secret.</summary>
     public static IEnumerable<string> Of(LoadedConfiguration loaded)
     {
         foreach (var (path, where) in loaded.CutByComment)
@@ -49,7 +49,7 @@ internal static partial class SecretWarnings
         _ => null,
     };
 
-    /// <summary>The forms of HOCON and shells, of Kubernetes, and of Windows.</summary>
+    /// <summary>Matches an unexpanded variable reference in the syntax of HOCON, shells, Kubernetes or Windows.</summary>
     [GeneratedRegex(@"\$\{\??[A-Za-z_][^{}\s]*\}|\$\([A-Z_][A-Z0-9_]*\)|^\$[A-Z_][A-Z0-9_]*$|^%[A-Z_][A-Z0-9_]*%$")]
     private static partial Regex Variable();
 }

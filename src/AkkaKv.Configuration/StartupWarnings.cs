@@ -15,7 +15,7 @@ internal static class StartupWarnings
             .. settings.Has(RoleSet.Data) ? ReplicationSettings.ListWarnings(settings.Values) : []];
     }
 
-    /// <summary>Logs the warnings.</summary>
+    /// <summary>Logs the warnings about the configuration.</summary>
     public static void Write(LoadedConfiguration loaded, ILogger log)
     {
         NodeSettings settings = loaded.Settings!;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Hocon;
 
-/// <summary>An array of values.</summary>
+/// <summary>A HOCON array of values.</summary>
 public class HoconArray : List<HoconValue>, IHoconElement
 {
     /// <inheritdoc/>

@@ -1,20 +1,20 @@
 namespace AkkaKv.Hocon;
 
-/// <summary>The type of a value's elements.</summary>
+/// <summary>The type of a HOCON value's elements.</summary>
 internal enum HoconKind
 {
     /// <summary>The value has no elements.</summary>
     Nothing,
 
-    /// <summary>Texts.</summary>
+    /// <summary>All elements of the HOCON value are strings.</summary>
     Text,
 
-    /// <summary>Arrays.</summary>
+    /// <summary>All elements of the HOCON value are arrays.</summary>
     Array,
 
-    /// <summary>Objects.</summary>
+    /// <summary>All elements of the HOCON value are objects.</summary>
     Object,
 
-    /// <summary>Elements of different types, which is an error.</summary>
+    /// <summary>The HOCON value has elements of different types, which is an error.</summary>
     Mixture,
 }

@@ -1,9 +1,9 @@
 namespace AkkaKv.Hocon;
 
-/// <summary>A text. The unquoted text <c>null</c> has the value null.</summary>
+/// <summary>A HOCON string literal. The unquoted text <c>null</c> has the value null.</summary>
 public class HoconLiteral : IHoconElement
 {
-    /// <summary>The text.</summary>
+    /// <summary>The literal's text; null for the unquoted <c>null</c>.</summary>
     public string? Value { get; set; }
 
     /// <summary>True for the white space between two parts of a concatenation, which counts only if both are texts.</summary>

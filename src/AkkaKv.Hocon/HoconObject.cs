@@ -1,12 +1,12 @@
 namespace AkkaKv.Hocon;
 
-/// <summary>Keys with their values.</summary>
+/// <summary>A HOCON object: keys with their values.</summary>
 public class HoconObject : IHoconElement, IMightBeAHoconObject
 {
     /// <summary>The keys with their values, in the order of the text.</summary>
     public Dictionary<string, HoconValue> Items { get; } = [];
 
-    /// <summary>The fields as plain dictionaries and values.</summary>
+    /// <summary>The object's fields as plain .NET dictionaries and values.</summary>
     public IDictionary<string, object?> Unwrapped =>
         Items.ToDictionary(item => item.Key, item => item.Value.GetObject() is { } child ? child.Unwrapped : (object?)item.Value);
 
@@ -84,7 +84,7 @@ public class HoconObject : IHoconElement, IMightBeAHoconObject
         }
     }
 
-    /// <summary>A new object: this one's fields, and those of <paramref name="fallback"/> that it lacks; objects merge key by key.</summary>
+    /// <summary>Returns a new object with this object's fields, plus the fields that only <paramref name="fallback"/> has; nested objects merge key by key.</summary>
     public HoconObject OverFallback(HoconObject fallback)
     {
         var merged = new HoconObject();

@@ -59,7 +59,7 @@ public sealed class HoconParser
         return document;
     }
 
-    /// <summary>Fields up to the closing brace, or up to the end of the text if no brace was opened.</summary>
+    /// <summary>Parses an object's fields up to the closing brace, or up to the end of the text if no brace was opened.</summary>
     private void ParseFields(HoconObject owner, IReadOnlyList<string>? path, int? opened)
     {
         var comma = true; // no comma is allowed before the first field

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace AkkaKv.Hocon;
 
-/// <summary>Dotted paths with quoted keys.</summary>
+/// <summary>Splits and quotes HOCON paths, whose keys are separated by dots and may be quoted.</summary>
 internal static class HoconPath
 {
     /// <summary>Splits <c>a."b.c".d</c> into its three keys.</summary>

@@ -72,7 +72,7 @@ internal sealed class HoconReader(string text)
         }
     }
 
-    /// <summary>A bare text up to the next blank, special character or comment.</summary>
+    /// <summary>Reads an unquoted string up to the next blank, special character or comment.</summary>
     public string TakeBareText(bool inKey)
     {
         var start = _position;
@@ -90,7 +90,7 @@ internal sealed class HoconReader(string text)
         return text[start.._position];
     }
 
-    /// <summary>A text in double or triple double quotes.</summary>
+    /// <summary>Reads a string in double quotes or triple double quotes.</summary>
     public string TakeQuotedText()
     {
         if (TryTake("\"\"\""))
@@ -139,7 +139,7 @@ internal sealed class HoconReader(string text)
         return value.ToString();
     }
 
-    /// <summary>Throws the error of a text that is not HOCON.</summary>
+    /// <summary>Throws a HOCON syntax error.</summary>
     [DoesNotReturn]
     public void Fail(string problem, int? at = null)
     {

@@ -30,7 +30,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         RemoveNothing(root);
     }
 
-    /// <summary>A field whose optional substitutions found nothing does not exist.</summary>
+    /// <summary>Removes the fields whose optional substitutions found no value, because such fields do not exist.</summary>
     private static void RemoveNothing(HoconValue value)
     {
         foreach (var part in value.Values.OfType<HoconObject>())

@@ -16,13 +16,13 @@ public class HoconSubstitution : IHoconElement, IMightBeAHoconObject
         Path = path.TrimStart('?');
     }
 
-    /// <summary>The path, without the question mark.</summary>
+    /// <summary>The path that the substitution refers to, without the question mark.</summary>
     public string Path { get; set; }
 
     /// <summary>The resolved value; null before resolution and for an optional substitution that found nothing.</summary>
     public HoconValue? ResolvedValue { get; set; }
 
-    /// <summary>True for <c>${?path}</c>.</summary>
+    /// <summary>Whether the substitution is optional: <c>${?path}</c>.</summary>
     internal bool IsOptional { get; }
 
     /// <summary>Line and column of the dollar sign, for errors; 1-based.</summary>
@@ -34,7 +34,7 @@ public class HoconSubstitution : IHoconElement, IMightBeAHoconObject
     /// <summary>The absolute path of <see cref="Field"/>.</summary>
     internal IReadOnlyList<string>? FieldPath { get; init; }
 
-    /// <summary>Where the document that contains it was included; the path is looked up there first.</summary>
+    /// <summary>The path at which the substitution's document was included; the substitution is looked up below that path first.</summary>
     internal IReadOnlyList<string> IncludedAt { get; set; } = [];
 
     /// <inheritdoc/>

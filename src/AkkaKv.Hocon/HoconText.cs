@@ -5,7 +5,7 @@ namespace AkkaKv.Hocon;
 /// <summary>Writes values as HOCON.</summary>
 public static class HoconText
 {
-    /// <summary>The text in double quotes, escaped as in JSON.</summary>
+    /// <summary>Puts a text in double quotes, escaped as in JSON.</summary>
     public static string Quote(string text)
     {
         var quoted = new StringBuilder("\"");
@@ -29,13 +29,13 @@ public static class HoconText
     public static string Name(string text) =>
         text.Length > 0 && text.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_') ? text : Quote(text);
 
-    /// <summary>Numbers, durations, sizes and words as they are; everything else in double quotes.</summary>
+    /// <summary>Formats a HOCON value: numbers, durations, sizes and words unchanged, everything else in double quotes.</summary>
     public static string Value(string text)
     {
         bool plain = text.Length > 0 && text != "null" && text.All(character => char.IsAsciiLetterOrDigit(character) || character == '-');
         return plain ? text : Quote(text);
     }
 
-    /// <summary>A list in brackets.</summary>
+    /// <summary>Formats items as a HOCON list in brackets.</summary>
     public static string List(IEnumerable<string> items) => "[" + string.Join(", ", items.Select(Value)) + "]";
 }

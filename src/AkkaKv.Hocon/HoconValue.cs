@@ -16,7 +16,7 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>The concatenated elements.</summary>
     public List<IHoconElement> Values { get; }
 
-    /// <summary>True if there is no element.</summary>
+    /// <summary>Whether the HOCON value has no element, or only an empty object.</summary>
     public bool IsEmpty => Values.Count == 0 || (Values is [HoconObject { Items.Count: 0 }]);
 
     /// <summary>The field's previous value in the text. A self-reference resolves to it, and an object merges with it.</summary>
@@ -50,10 +50,10 @@ public class HoconValue : IMightBeAHoconObject
         }
     }
 
-    /// <summary>True if it is an object or may become one when substitutions are resolved.</summary>
+    /// <summary>Whether the value is an object, or may become an object when substitutions are resolved.</summary>
     internal bool CouldBeObject => GetEffectiveElements().All(v => v is IMightBeAHoconObject);
 
-    /// <summary>A value that is this object.</summary>
+    /// <summary>Wraps a HOCON object in a value.</summary>
     public static HoconValue OfObject(HoconObject value) => new([value]);
 
     internal static HoconValue OfText(string? value) => new([new HoconLiteral { Value = value }]);
@@ -61,10 +61,10 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>Adds an element to the concatenation.</summary>
     public void AppendValue(IHoconElement value) => Values.Add(value);
 
-    /// <summary>Removes all elements.</summary>
+    /// <summary>Removes all elements of the HOCON value.</summary>
     public void Clear() => Values.Clear();
 
-    /// <summary>Replaces all elements with one.</summary>
+    /// <summary>Replaces all elements of the HOCON value with the given element.</summary>
     public void NewValue(IHoconElement value)
     {
         Values.Clear();
@@ -80,7 +80,7 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>True if all elements are objects.</summary>
     public bool IsObject() => Kind == HoconKind.Object;
 
-    /// <summary>The object, or null if it is none.</summary>
+    /// <summary>Returns the value as a HOCON object, or null if the value is not an object.</summary>
     public HoconObject? GetObject()
     {
         if (Prior is null && Values is [HoconObject only])
@@ -120,7 +120,7 @@ public class HoconValue : IMightBeAHoconObject
         return current;
     }
 
-    /// <summary>The text; null for <c>null</c>.</summary>
+    /// <summary>Returns the value as a string; null for HOCON's <c>null</c>.</summary>
     public string? GetString()
     {
         if (Values is [HoconLiteral only])
@@ -147,7 +147,7 @@ public class HoconValue : IMightBeAHoconObject
         return GetEffectiveElements().SelectMany(v => v.GetArray()).ToList();
     }
 
-    /// <summary>true, on, yes, false, off or no.</summary>
+    /// <summary>Parses the value as a boolean: true, on, yes, false, off or no.</summary>
     public bool GetBoolean() => GetString() switch
     {
         "true" or "on" or "yes" => true,
@@ -155,34 +155,34 @@ public class HoconValue : IMightBeAHoconObject
         var other => throw new FormatException($"'{other}' is not a boolean."),
     };
 
-    /// <summary>An 8-bit integer.</summary>
+    /// <summary>Parses the value as an 8-bit integer.</summary>
     public byte GetByte() => byte.Parse(Number(), CultureInfo.InvariantCulture);
 
-    /// <summary>A 32-bit integer.</summary>
+    /// <summary>Parses the value as a 32-bit integer.</summary>
     public int GetInt() => int.Parse(Number(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
 
-    /// <summary>A 64-bit integer.</summary>
+    /// <summary>Parses the value as a 64-bit integer.</summary>
     public long GetLong() => long.Parse(Number(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
 
-    /// <summary>A number.</summary>
+    /// <summary>Parses the value as a single-precision number.</summary>
     public float GetFloat() => float.Parse(Number(), NumberStyles.Float, CultureInfo.InvariantCulture);
 
-    /// <summary>A number.</summary>
+    /// <summary>Parses the value as a double-precision number.</summary>
     public double GetDouble() => double.Parse(Number(), NumberStyles.Float, CultureInfo.InvariantCulture);
 
-    /// <summary>A number.</summary>
+    /// <summary>Parses the value as a decimal number.</summary>
     public decimal GetDecimal() => decimal.Parse(Number(), NumberStyles.Float, CultureInfo.InvariantCulture);
 
-    /// <summary>A size in bytes.</summary>
+    /// <summary>Parses the value as a size in bytes.</summary>
     public long? GetByteSize() => HoconUnits.ParseByteSize(Number());
 
-    /// <summary>A duration; without a unit in milliseconds; <c>infinite</c> is <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
+    /// <summary>Parses the value as a duration, in milliseconds if it has no unit; <c>infinite</c> is <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
     public TimeSpan GetTimeSpan(bool allowInfinite = true) => HoconUnits.ParseDuration(Number(), allowInfinite);
 
-    /// <summary>The texts of the array.</summary>
+    /// <summary>Returns the array's elements as strings.</summary>
     public IList<string?> GetStringList() => GetArray().Select(v => v.GetString()).ToList();
 
-    /// <summary>The integers of the array.</summary>
+    /// <summary>Returns the array's elements as integers.</summary>
     public IList<int> GetIntList() => GetArray().Select(v => v.GetInt()).ToList();
 
     /// <inheritdoc/>
@@ -205,7 +205,7 @@ public class HoconValue : IMightBeAHoconObject
         return GetEffectiveElements().Any() ? (GetString() is { } text ? HoconText.Value(text) : "null") : "\"\"";
     }
 
-    /// <summary>The value in a few words, for errors.</summary>
+    /// <summary>Describes the HOCON value in a few words, for error messages.</summary>
     public string Describe() => IsObject() ? "an object" : IsArray() ? $"the array {this}" : IsString() ? $"'{GetString()}'" : "nothing";
 
     /// <summary>The object at the end of this value, appended if the last element is not one. Its new fields override all earlier ones.</summary>
@@ -226,10 +226,10 @@ public class HoconValue : IMightBeAHoconObject
         return added;
     }
 
-    /// <summary>True if it consists of optional substitutions that found nothing, and there is no previous value to fall back on.</summary>
+    /// <summary>Whether the value consists of optional substitutions that found nothing, with no previous value to fall back on.</summary>
     internal bool IsNothing => OnlyFoundNothing && (Prior is null || Prior.IsNothing);
 
-    /// <summary>True if it consists of optional substitutions that found nothing.</summary>
+    /// <summary>Whether the value consists only of optional substitutions that found nothing.</summary>
     internal bool OnlyFoundNothing =>
         HasSubstitution && Values.TrueForAll(v => v is HoconSubstitution { ResolvedValue: null } or HoconLiteral { IsSeparator: true });
 

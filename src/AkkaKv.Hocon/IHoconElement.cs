@@ -6,7 +6,7 @@ public interface IHoconElement
     /// <summary>True if the element is a text.</summary>
     bool IsString();
 
-    /// <summary>The text.</summary>
+    /// <summary>Returns the HOCON element as a string.</summary>
     string? GetString();
 
     /// <summary>True if the element is an array.</summary>
@@ -19,9 +19,9 @@ public interface IHoconElement
 /// <summary>An element that is an object, or may turn out to be one once substitutions are resolved.</summary>
 public interface IMightBeAHoconObject
 {
-    /// <summary>True if it is an object.</summary>
+    /// <summary>Whether the HOCON element is an object.</summary>
     bool IsObject();
 
-    /// <summary>The object, or null.</summary>
+    /// <summary>Returns the element as a HOCON object, or null if it is not an object.</summary>
     HoconObject? GetObject();
 }

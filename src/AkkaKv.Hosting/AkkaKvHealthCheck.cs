@@ -2,7 +2,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>Healthy while the node answers, has loaded its data and, as a replica, has its master.</summary>
+/// <summary>A health check that passes while the node answers, has loaded its data and, as a replica, is linked to its master.</summary>
 internal sealed class AkkaKvHealthCheck(AkkaKvServer server) : IHealthCheck
 {
     /// <inheritdoc/>

@@ -15,7 +15,7 @@ public static class AkkaKvHostingExtensions
     /// <see cref="AkkaKvServer"/> to get its address. An application has one such node; calling this again changes its options.
     /// </summary>
     /// <param name="services">The application's services.</param>
-    /// <param name="configure">Sets the options.</param>
+    /// <param name="configure">Sets the embedded node's options.</param>
     public static IServiceCollection AddAkkaKv(this IServiceCollection services, Action<AkkaKvOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -28,9 +28,9 @@ public static class AkkaKvHostingExtensions
 
     /// <summary>Adds a health check of the application's node: healthy while it answers and has its data.</summary>
     /// <param name="builder">The application's health checks.</param>
-    /// <param name="name">The name of the check.</param>
+    /// <param name="name">The name of the health check.</param>
     /// <param name="failureStatus">The status to report when the check fails; null: unhealthy.</param>
-    /// <param name="tags">Tags to choose checks by.</param>
+    /// <param name="tags">Tags by which health checks can be filtered.</param>
     public static IHealthChecksBuilder AddAkkaKv(
         this IHealthChecksBuilder builder, string name = "akkakv", HealthStatus? failureStatus = null, IEnumerable<string>? tags = null)
     {

@@ -9,7 +9,7 @@ namespace AkkaKv.Backup.Archives;
 /// <summary>Accesses an archive's store with retries and checksum verification.</summary>
 internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool retriesForEver = false)
 {
-    /// <summary>How many small files are read or written at once.</summary>
+    /// <summary>How many small archive files are read or written at once.</summary>
     public const int Parallelism = 16;
 
     private const int PieceBytes = 1 << 20;
@@ -33,12 +33,12 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
 
     public Task DeleteFolderAsync(string folder, CancellationToken stop) => Retries.RunAsync(() => store.DeleteFolderAsync(folder, stop), stop);
 
-    /// <summary>Returns false if another writer has taken the name. A file with the same bytes comes from an attempt whose answer was lost.</summary>
+    /// <summary>Creates an archive file; returns false if another writer has taken the name. An existing file with the same bytes counts as our own earlier attempt, whose reply was lost.</summary>
     public async Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop) =>
         await Retries.RunAsync(() => store.TryCreateAsync(name, bytes, stop), stop)
         || (await TryReadAsync(name, stop) is { } found && bytes.Span.SequenceEqual(found));
 
-    /// <summary>Reads a small file without checking it. Returns null if it is missing.</summary>
+    /// <summary>Reads a small archive file without verifying its checksum. Returns null if the file is missing.</summary>
     public async Task<byte[]?> TryReadAsync(string name, CancellationToken stop)
     {
         using var download = new ResumingDownload(this, name);
@@ -52,7 +52,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
         return bytes;
     }
 
-    /// <summary>Throws unless the file exists and has its size.</summary>
+    /// <summary>Throws unless the archive file exists and has the expected size.</summary>
     public async Task ProbeAsync(string folder, StoredFile file, CancellationToken stop)
     {
         var name = $"{folder}/{file.Name}";
@@ -60,7 +60,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
         CheckLength(name, file, await download.OpenAsync(stop));
     }
 
-    /// <summary>Reads and checks a small file. The caller may return the array to the shared pool.</summary>
+    /// <summary>Reads a small archive file and verifies its checksum. The caller may return the array to the shared pool.</summary>
     public async Task<ArraySegment<byte>> ReadAsync(string folder, StoredFile file, CancellationToken stop)
     {
         var name = $"{folder}/{file.Name}";
@@ -141,7 +141,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
         private IDownload? _download;
         private long _offset;
 
-        /// <summary>Returns the file's length, or null if it is missing.</summary>
+        /// <summary>Opens the download and returns the file's length, or null if the file is missing.</summary>
         public async Task<long?> OpenAsync(CancellationToken stop) =>
             (_download = await files.Retries.RunAsync(() => files.Store.OpenAsync(name, 0, stop), stop))?.Length;
 

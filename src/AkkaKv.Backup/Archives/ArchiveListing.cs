@@ -3,20 +3,20 @@ using AkkaKv.Backup.Archives.Format;
 namespace AkkaKv.Backup.Archives;
 
 /// <summary>A time range that can be restored. For a single backup it is one instant.</summary>
-/// <param name="FromMs">The first point, in Unix time.</param>
-/// <param name="ToMs">The last point.</param>
-/// <param name="IsContinuous">Whether "backup follow" recorded it.</param>
-/// <param name="Shards">The number of shards at the last point.</param>
-/// <param name="Bytes">The size of the bases and logs that its points use. Ranges can share them.</param>
+/// <param name="FromMs">The Unix time of the range's first restore point.</param>
+/// <param name="ToMs">The Unix time of the range's last restore point.</param>
+/// <param name="IsContinuous">Whether "backup follow" recorded the range.</param>
+/// <param name="Shards">The number of shards at the range's last restore point.</param>
+/// <param name="Bytes">The size of the base snapshots and logs that the range's restore points use. Ranges can share these files.</param>
 internal sealed record RestorableRange(long FromMs, long ToMs, bool IsContinuous, int Shards, long Bytes);
 
 /// <summary>A FLUSHALL, or a FLUSHDB with its database, at the time when it reached the first shard.</summary>
 internal sealed record ListedFlush(long TimeMs, string Command, int? Database, string Client);
 
 /// <summary>What an archive can restore, according to its manifests.</summary>
-/// <param name="Ranges">By time.</param>
-/// <param name="Flushes">By time.</param>
-/// <param name="Interrupted">The folders of runs that have no point, because they were interrupted or are still busy.</param>
+/// <param name="Ranges">The restorable time ranges, sorted by time.</param>
+/// <param name="Flushes">The recorded FLUSHALL and FLUSHDB commands, sorted by time.</param>
+/// <param name="Interrupted">The folders of backup runs that have no restore point, because they were interrupted or are still running.</param>
 /// <param name="Problems">A sentence for each backup whose manifest is damaged or missing.</param>
 internal sealed record ArchiveListing(
     IReadOnlyList<RestorableRange> Ranges, IReadOnlyList<ListedFlush> Flushes, IReadOnlyList<string> Interrupted, IReadOnlyList<string> Problems)

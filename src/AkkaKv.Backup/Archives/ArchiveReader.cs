@@ -5,7 +5,7 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Reads the backups that an archive had when it was opened. A follower may go on meanwhile.</summary>
+/// <summary>Reads the backups that an archive had when it was opened. A continuous backup may keep writing meanwhile.</summary>
 internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFolder> backups) : IArchiveReader
 {
     private const int CachedEventLists = 256;
@@ -13,7 +13,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     private readonly PageReader _pages = new(files);
     private readonly Dictionary<string, (PagedList<DatabaseEvent> Stored, List<DatabaseEvent> All)> _events = [];
 
-    /// <summary>Opens an archive. A location without one is read as an archive without restore points.</summary>
+    /// <summary>Opens an archive. A location that holds no archive is read as an archive without restore points.</summary>
     public static async Task<ArchiveReader> OpenAsync(JobEventLoop loop, IArchiveStore store, CancellationToken stop)
     {
         var files = new ArchiveFiles(loop, store);
@@ -32,7 +32,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     {
         RestorePoint? before = null, after = null;
 
-        // A single backup at exactly this time does not depend on the follower's files.
+        // Prefer a single backup taken at exactly the requested time, because it does not depend on the continuous backup's files.
         foreach (var backup in backups.OrderBy(backup => backup.IsContinuous))
         {
             var last = await backup.ReadAsync(manifest => _pages.FindLastAsync(backup.Index, ListKinds.Points, manifest.Points, timeMs, stop), stop);

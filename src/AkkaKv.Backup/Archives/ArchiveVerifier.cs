@@ -9,7 +9,7 @@ namespace AkkaKv.Backup.Archives;
 
 /// <summary>The result of reading a whole archive.</summary>
 /// <param name="Files">The number of intact bases and log segments.</param>
-/// <param name="Bytes">Their size.</param>
+/// <param name="Bytes">The total size of the intact base snapshots and log segments.</param>
 /// <param name="Points">The number of restore points; 0 if there is no backup.</param>
 /// <param name="Problems">A sentence for each damaged or missing file, with its name.</param>
 /// <param name="Leftovers">Files and folders that no backup needs, from runs that were interrupted or are still busy. They do no harm.</param>
@@ -80,7 +80,7 @@ internal sealed class ArchiveVerifier
 
     private async Task CheckSpareAsync(BackupFolder backup)
     {
-        // A running follower keeps replacing the spare manifest.
+        // A running continuous backup keeps replacing the spare manifest.
         var manifest = backup.Manifest;
         if (await backup.ReadSpareAsync(_stop) is null && backup.IsContinuous && manifest.NewestPoint() is not null
             && !await backup.HasChangedAsync(manifest, _stop)
@@ -113,7 +113,7 @@ internal sealed class ArchiveVerifier
                 return chains;
             }
 
-            // The follower may have pruned the pages.
+            // A running continuous backup may have pruned the manifest's pages meanwhile.
             _problems.RemoveRange(known, _problems.Count - known);
         }
     }

@@ -5,9 +5,7 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>
-/// Collects logs and points into batches, and stores them in the background. After a lasting failure, every call that adds or waits throws it.
-/// </summary>
+/// <summary>Collects logs and restore points into batches, and stores them in the background. After a permanent failure, every call that adds or waits throws that failure.</summary>
 internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
 {
     private const long FullBytes = 64 << 20;
@@ -47,20 +45,20 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
 
     public bool IsFull => _failure is null && _batch.Bytes + _storingBytes >= FullBytes;
 
-    /// <summary>The newest restorable point, which at first is that of the follower's last run.</summary>
+    /// <summary>The newest stored restore point; initially the one from the continuous backup's previous run.</summary>
     public RestorePoint? LastStored => _committer.LastStored;
 
-    /// <summary>Notified after each batch, and after a lasting failure.</summary>
+    /// <summary>Signalled after each batch is stored, and after a permanent failure.</summary>
     public LoopSignal Stored { get; }
 
-    /// <summary>Retention keeps all times from this one on.</summary>
+    /// <summary>A Unix time from which retention must keep everything restorable.</summary>
     public long? KeepFromMs
     {
         get => _committer.KeepFromMs;
         set => _committer.KeepFromMs = value;
     }
 
-    /// <summary>Reads this backup, up to <see cref="LastStored"/>.</summary>
+    /// <summary>A reader for the backup being written, up to <see cref="LastStored"/>.</summary>
     public IArchiveReader Reader { get; }
 
     /// <summary>The bytes of bases and logs that this run has stored.</summary>
@@ -129,7 +127,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
             throw new InvalidOperationException($"The log of {uncovered.ChainId} does not have offset {uncovered.Offset}.");
         }
 
-        // The newest state must stay the last point when the clock is set back.
+        // The newest state must remain the last restore point even if the clock is set back.
         if (point.TimeMs <= _lastAdded?.TimeMs)
         {
             point = point with { TimeMs = _lastAdded.TimeMs + 1 };
@@ -184,7 +182,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         patience.Cancel();
     }
 
-    /// <summary>Stops writing. Unflushed data may be lost.</summary>
+    /// <summary>Stops writing the archive. Unflushed data may be lost.</summary>
     public void Dispose() => _closed.Cancel();
 
     /// <summary>A log is useless without its base, which a lifecycle rule of the store may have deleted.</summary>

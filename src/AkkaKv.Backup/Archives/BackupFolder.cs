@@ -23,7 +23,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
     public FolderEntries Entries { get; private set; } = new([], []);
 
-    /// <summary>Whether its run was interrupted, or is still busy, before its first point.</summary>
+    /// <summary>Whether the backup's run was interrupted, or is still running, before its first restore point.</summary>
     public bool IsUnfinished => Damage is null && Manifest.NewestPoint() is null;
 
     public static async Task<List<BackupFolder>> LoadAllAsync(ArchiveFiles files, CancellationToken stop)
@@ -125,7 +125,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
             }
             else if (attempt > 2)
             {
-                // One listing is no proof, because it is not atomic.
+                // One directory listing does not prove that the manifest is missing, because listings are not atomic.
                 throw files.Missing(ArchiveNames.Root(name, ArchiveNames.ManifestPrefix, spare ?? 1) + (IsContinuous ? " or a later manifest" : ""));
             }
         }
@@ -133,7 +133,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         throw TooSlow();
     }
 
-    /// <summary>Tries the next sequence numbers, because over a slow link each listing is out of date when it arrives.</summary>
+    /// <summary>Looks for a newer manifest by trying the next sequence numbers, because over a slow link each listing is out of date when it arrives.</summary>
     private async Task<Manifest?> TryReadSuccessorAsync(long sequence, CancellationToken stop) =>
         (await StoreTasks.MapAsync(Enumerable.Range(1, SuccessorsTried), step => TryReadAsync(ArchiveNames.ManifestPrefix, sequence + step, stop)))
             .LastOrDefault(found => found is not null);

@@ -6,10 +6,10 @@ namespace AkkaKv.Backup.Archives;
 /// </summary>
 internal interface IArchiveReader
 {
-    /// <summary>The last point at or before a time, and the first one at or after it.</summary>
+    /// <summary>Finds the last restore point at or before a time, and the first one at or after that time.</summary>
     Task<(RestorePoint? Before, RestorePoint? After)> FindPointsAsync(long timeMs, CancellationToken stop);
 
-    /// <summary>A chain that a point names.</summary>
+    /// <summary>Finds the chain (base snapshot and log) that a restore point refers to.</summary>
     Task<Chain> FindChainAsync(string chainId, CancellationToken stop);
 
     /// <summary>The name of a chain's base, for messages.</summary>
@@ -18,6 +18,6 @@ internal interface IArchiveReader
     /// <summary>The RDB bytes of a chain's base.</summary>
     IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBaseAsync(string chainId, CancellationToken stop);
 
-    /// <summary>Exactly the bytes of the replication stream between two offsets, cut anywhere.</summary>
+    /// <summary>Reads exactly the bytes of a chain's replication stream between two offsets, in pieces that may split commands.</summary>
     IAsyncEnumerable<ReadOnlyMemory<byte>> ReadLogAsync(string chainId, long fromOffset, long toOffset, CancellationToken stop);
 }

@@ -5,13 +5,13 @@ namespace AkkaKv.Backup.Archives;
 /// </summary>
 internal interface IArchiveWriter
 {
-    /// <summary>The chains of the last run of this kind, which the recorder may continue.</summary>
+    /// <summary>The chains left by the previous backup run of the same kind, which the recorder may continue.</summary>
     IReadOnlyList<Chain> Resumable { get; }
 
     /// <summary>Whether too much data is queued for the store. The recorder then adds nothing until this is false again.</summary>
     bool IsFull { get; }
 
-    /// <summary>Begins a chain whose base has the data at this offset.</summary>
+    /// <summary>Begins a chain, whose base snapshot holds the data as of the given replication offset.</summary>
     IBaseWriter BeginBase(string shard, string replicationId, long offset);
 
     /// <summary>Copies committed, whole commands and transactions that continue a chain's log and end at <paramref name="end"/>.</summary>
@@ -20,17 +20,17 @@ internal interface IArchiveWriter
     /// <summary>Sets <see cref="Chain.Replaces"/>, before the first point that names the chain.</summary>
     void MarkReplacement(string chainId, string formerChainId);
 
-    /// <summary>Adds a point whose bases are complete and whose logs were appended. It becomes visible when all of that is stored.</summary>
+    /// <summary>Adds a restore point whose bases are complete and whose logs were appended. The point becomes visible once all its data is stored.</summary>
     void AddPoint(RestorePoint point);
 
     /// <summary>Ends a chain: no later restore point will refer to it.</summary>
     void EndChain(string chainId);
 
-    /// <summary>Waits until everything that was added is stored.</summary>
+    /// <summary>Waits until all added logs and restore points are stored in the archive.</summary>
     Task FlushAsync(CancellationToken stop);
 }
 
-/// <summary>Takes the RDB bytes of a base. Disposing it before it is complete discards them.</summary>
+/// <summary>Receives the RDB bytes of a base snapshot. Disposing the writer before completion discards the bytes.</summary>
 internal interface IBaseWriter : IDisposable
 {
     string ChainId { get; }

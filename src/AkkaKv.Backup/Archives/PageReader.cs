@@ -5,8 +5,8 @@ using AkkaKv.Backup.Archives.Format;
 namespace AkkaKv.Backup.Archives;
 
 /// <summary>Reads <see cref="PagedList{T}"/>s, and caches the pages that it has read last.</summary>
-/// <param name="files">The archive.</param>
-/// <param name="damaged">If given, it is called for each damaged page, which then counts as empty.</param>
+/// <param name="files">Access to the archive's files.</param>
+/// <param name="damaged">An optional callback for each damaged page. With a callback, a damaged page counts as empty.</param>
 internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? damaged = null)
 {
     private const int CachedPages = 32;
@@ -45,7 +45,7 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
         return default;
     }
 
-    /// <summary>The last item with a key up to <paramref name="max"/>.</summary>
+    /// <summary>Finds the last item of a paged list whose key is at most <paramref name="max"/>.</summary>
     public async Task<T?> FindLastAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, long max, CancellationToken stop)
         where T : class =>
         list.Items.LastOrDefault(item => kind.Keys(item).Min <= max)

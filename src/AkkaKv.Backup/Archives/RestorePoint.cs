@@ -5,8 +5,8 @@ namespace AkkaKv.Backup.Archives;
 /// state is each chain up to its offset, limited to the slots that the shard owned at this point. Slot moves need no records: the new owner's stream has the
 /// imported keys.
 /// </summary>
-/// <param name="TimeMs">Unix time on the recorder's clock. Every write that was acknowledged before it is included.</param>
-/// <param name="Shards">Each slot is in at most one of them.</param>
+/// <param name="TimeMs">The restore point's Unix time on the recorder's clock. Every write acknowledged before that time is included.</param>
+/// <param name="Shards">The position of each shard. Each slot is in at most one shard.</param>
 /// <param name="IsOrdered">
 /// Whether all masters were paused at the same moment. If so, a point that includes a write also includes every write acknowledged before that one was sent.
 /// </param>
@@ -14,7 +14,7 @@ namespace AkkaKv.Backup.Archives;
 internal sealed record RestorePoint(long TimeMs, IReadOnlyList<ShardPosition> Shards, bool IsOrdered, IReadOnlyList<string> Users);
 
 /// <summary>One shard's part of a <see cref="RestorePoint"/>.</summary>
-/// <param name="ChainId">The chain.</param>
+/// <param name="ChainId">The id of the shard's chain (base snapshot and log).</param>
 /// <param name="Offset">A replication offset between two commands and outside of a transaction.</param>
 /// <param name="Slots">The slots that the shard owned.</param>
 internal sealed record ShardPosition(string ChainId, long Offset, SlotSet Slots);

@@ -12,7 +12,7 @@ internal static class StoreTasks
         }
         catch (Exception e) when (e is BackupException or OperationCanceledException)
         {
-            // Ignored: the caller is already ending for another reason.
+            // The failure is ignored, because the caller is already ending for another reason.
         }
     }
 

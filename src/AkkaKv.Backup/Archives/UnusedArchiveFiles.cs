@@ -44,7 +44,7 @@ internal sealed class UnusedArchiveFiles
             names.Where(name => !used.Contains(name) && ArchiveNames.RunOf(name) <= lastRun).Select(name => $"{folder}/{name}");
     }
 
-    /// <summary>The files beside a manifest that it has made obsolete.</summary>
+    /// <summary>Lists the files in a backup's folder that the current manifest has made obsolete.</summary>
     public static IEnumerable<string> ListObsolete(string backup, FolderEntries entries, long sequence, long? spare) => entries.Files
         .Where(file => ArchiveNames.SequenceOf(file, ArchiveNames.ManifestPrefix) < sequence || ArchiveNames.SequenceOf(file, ArchiveNames.SparePrefix) < spare
             || file == ArchiveNames.Unfinished || file.EndsWith(DirectoryStore.TemporarySuffix, StringComparison.Ordinal))

@@ -16,7 +16,7 @@ internal sealed class CopyEndpoint(JobEventLoop loop, ServerAccess access, JobPr
     /// <summary>A progress counter that grows while a snapshot is prepared or read.</summary>
     public long Activity { get; private set; }
 
-    /// <summary>Returns the server's INFO, or throws a transient failure if it is no master.</summary>
+    /// <summary>Returns the server's INFO, or throws a transient failure if the server is not a master.</summary>
     public static async Task<InfoLines> AskMasterAsync(ServerConnection connection, CancellationToken stop)
     {
         var info = new InfoLines((await connection.RequireAsync(["INFO", "replication"], stop)).Text);

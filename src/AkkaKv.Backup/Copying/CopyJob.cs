@@ -61,7 +61,7 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
         loop.Log.Info("The cutover begins when the copy has caught up.");
     });
 
-    /// <summary>Runs until the cutover or a stop. Both return a report.</summary>
+    /// <summary>Runs the copy until the cutover or a stop, and returns a report in both cases.</summary>
     public async Task<CopyReport> RunAsync(CancellationToken stop)
     {
         using var abort = new CancellationTokenSource();
@@ -91,7 +91,7 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
         }));
     }
 
-    /// <summary>Call after the report is shown. Keeps sentinels from seeing the paused source as down, until the pause ends or the job is stopped.</summary>
+    /// <summary>Keeps sentinels from seeing the paused source as down, until the pause ends or the job is stopped. Call it after the report is shown.</summary>
     public async Task GuardPauseAsync(CancellationToken stop)
     {
         using var pause = _pause;
@@ -144,7 +144,7 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
             }
             catch (BackupException e) when (e.IsTransient || (e.Failure == BackupFailureKind.Damaged && (mayRetryDamage || standby.Steps > steps)))
             {
-                // Damage that recurs before any point is applied is permanent, so it is retried only once.
+                // Damage to the work archive that recurs before any restore point is applied is permanent, so the copy retries only once.
                 mayRetryDamage = e.IsTransient;
                 loop.Log.Warning("Copying everything again. {0}", e.Message);
             }

@@ -1,9 +1,9 @@
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>How a <see cref="CopyJob"/> works.</summary>
+/// <summary>The options of a <see cref="CopyJob"/>.</summary>
 internal sealed record CopyOptions
 {
-    /// <summary>Holds the source's snapshots and streams until the cutover.</summary>
+    /// <summary>The directory that holds the source's snapshots and replication streams until the cutover.</summary>
     public required string WorkDirectory { get; init; }
 
     /// <summary>Whether the first load may remove whatever the target holds.</summary>

@@ -21,7 +21,7 @@ internal sealed class CopySession(
     private (SlotSet Slots, RestorePoint Compared)? _repair;
     private bool _hasRepaired;
 
-    /// <summary>Returns the report, and the pause that outlasts the cutover. A stop takes effect between steps, and an abort within them.</summary>
+    /// <summary>Runs the copy session. Returns the report, and the source's write pause, which outlasts the cutover. A stop takes effect between steps, and an abort within a step.</summary>
     public async Task<(CopyReport Report, SourcePause Pause)> RunAsync(Func<bool> isCutoverDue, CancellationToken stop, CancellationToken abort)
     {
         progress.Begin(standby.Applied is null ? "reading" : "resuming");
@@ -111,7 +111,7 @@ internal sealed class CopySession(
         return report is null ? null : (report, pause);
     }
 
-    /// <summary>Returns null if a repair must come first.</summary>
+    /// <summary>Attempts the cutover. Returns null if the target must be repaired first.</summary>
     private async Task<CopyReport?> CutOverAsync(SourcePause pause, CancellationToken stop, CancellationToken abort)
     {
         progress.Begin("pausing");
@@ -125,7 +125,7 @@ internal sealed class CopySession(
             return null;
         }
 
-        // Ignore stop requests from here on: a stop would leave both the released target and the source taking writes.
+        // Ignore stop requests during the rest of the cutover: a stop would leave both the released target and the source taking writes.
         stop.ThrowIfCancellationRequested();
         pause.IgnoresStop = true;
         await standby.FinishAsync(abort);

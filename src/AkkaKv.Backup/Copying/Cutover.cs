@@ -5,15 +5,15 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>The steps of a cutover that need a paused source. A transient failure means that it may be tried again.</summary>
+/// <summary>The steps of a cutover that need a paused source. After a transient failure the cutover may be tried again.</summary>
 internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby standby, SourcePause pause, JobProgress progress)
 {
     private const long PointWaitMaxMs = 5_000;
 
-    /// <summary>More than the heartbeats add to the log during any pause.</summary>
+    /// <summary>An upper bound for the bytes that heartbeats add to the log while the source is paused.</summary>
     private const int IdleLogBytesMax = 1 << 20;
 
-    /// <summary>Applies the last writes, and returns digests of both sides that are still true when it returns.</summary>
+    /// <summary>Applies the last writes to the target, and returns digests of source and target that are still current on return.</summary>
     public async Task<(SlotDigests Source, SlotDigests Target)> CompareAsync(CopyEndpoint source, CopyEndpoint target, CancellationToken abort)
     {
         var last = await TakePointAsync();
@@ -59,7 +59,7 @@ internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby stand
         bool IsLevel(ShardPosition shard) => masters.Exists(master => master.Slots.Equals(shard.Slots) && master.Offset <= shard.Offset);
     }
 
-    /// <summary>Finds the log between two points. Without one the shard would need a rebuild, which takes too long for a pause.</summary>
+    /// <summary>Finds the log between two restore points. Without such a log the shard would need a rebuild, which takes too long while the source is paused.</summary>
     private async Task<LogPath> FindPathAsync(RestorePoint from, ShardPosition to) =>
         await LogPath.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots)
             ? path
@@ -92,7 +92,7 @@ internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby stand
             }
         }
 
-        // A master repeats its users, settings and scripts after each snapshot, so also after that of the comparison.
+        // A master resends its users, settings and scripts after each snapshot, including the snapshot taken for the comparison.
         static bool IsHarmless(string name) =>
             name.ToUpperInvariant() is "PING" or "REPLCONF" or "SELECT" or "PUBLISH" or "SPUBLISH" or "ACL" or "CONFIG" or "SCRIPT" or "MULTI" or "EXEC";
     }

@@ -15,11 +15,8 @@ namespace AkkaKv.Backup.Copying;
 /// <summary>
 /// Digests one master's snapshot as it arrives. A value's digest is the sum of its parts' hashes, so encodings and the order of tables do not count.
 /// </summary>
-/// <remarks>
-/// It leaves out what also differs between a master and its replicas: access times, a HyperLogLog's form and cached estimate, the sign of a zero score, and a
-/// stream's counters, delivery times, idle consumers and idempotent ids. A module's value is loaded first, because its saved form differs between servers.
-/// </remarks>
-/// <param name="digests">Takes the keys.</param>
+/// <remarks>The digest leaves out data that also differs between a master and its replicas: access times, a HyperLogLog's form and cached estimate, the sign of a zero score, and a stream's counters, delivery times, idle consumers and idempotent ids. A module's value is loaded first, because its saved form differs between servers.</remarks>
+/// <param name="digests">Receives the digest of each key.</param>
 /// <param name="slots">The master's slots. Its other keys belong to slot moves.</param>
 /// <param name="expiredAtMs">Keys and fields that expire by this Unix time count as absent, because one side may have removed them.</param>
 internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expiredAtMs) : IRdbSink, IModuleValueSink, IDisposable
@@ -38,7 +35,7 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     private ulong _sum;
     private long _parts;
 
-    /// <summary>A server may allow longer strings than the default.</summary>
+    /// <summary>The RDB parser's limits, raised because a server may allow longer strings than the default.</summary>
     public static RdbLimits Limits { get; } = new(Array.MaxLength);
 
     public HashSet<ulong> Libraries { get; } = [];
@@ -129,7 +126,7 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
 
     public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyMetadata facts) => Begin("stream"u8, key, facts);
 
-    /// <summary>The layout is described at <see cref="StreamNode"/>.</summary>
+    /// <summary>The layout of a stream node's listpack is described at <see cref="StreamNode"/>.</summary>
     public void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count)
     {
         var elements = new PackedElements(listpack);

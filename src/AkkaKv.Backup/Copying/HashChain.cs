@@ -12,7 +12,7 @@ internal readonly record struct HashChain(ulong Value)
 
     public HashChain With(ReadOnlySpan<byte> bytes) => new(XxHash3.HashToUInt64(bytes, (long)Value));
 
-    /// <summary>An integer counts as its text, because a packed collection may have either.</summary>
+    /// <summary>Adds an element to the hash. An integer is hashed as its text, because a packed collection may store either form.</summary>
     public HashChain With(Element element) => With(element.AsBytes(stackalloc byte[Element.ScratchSize]));
 
     public HashChain With(RdbStreamId id) => With((long)id.Ms).With((long)id.Sequence);

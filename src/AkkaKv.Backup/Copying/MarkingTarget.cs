@@ -7,7 +7,7 @@ namespace AkkaKv.Backup.Copying;
 /// <summary>Marks the target as incomplete before any slots are cleared, so that a promotion can tell an interrupted rebuild.</summary>
 internal sealed class MarkingTarget(ClusterTarget target, JobProgress progress) : ITarget
 {
-    /// <summary>How often slots were cleared.</summary>
+    /// <summary>How many times slots were cleared on the target.</summary>
     public long Clears { get; private set; }
 
     public bool IsFull => target.IsFull;

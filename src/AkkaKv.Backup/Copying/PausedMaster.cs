@@ -30,7 +30,7 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
         await UnblockSentinelsAsync();
     }
 
-    /// <summary>Sets the pause's end. CLIENT PAUSE alone never shortens one.</summary>
+    /// <summary>Sets when the master's write pause ends. CLIENT PAUSE alone never shortens a pause.</summary>
     public async Task EndAfterAsync(long lengthMs)
     {
         await RequireAsync("MULTI");

@@ -13,7 +13,7 @@ internal sealed class SlotDigests
 
     public long Keys => _keys.Sum();
 
-    /// <summary>One digest of everything, which does not depend on the shards.</summary>
+    /// <summary>One digest of the whole cluster's data as text, independent of how the slots are divided into shards.</summary>
     public string Text => _sums.Concat(AllDefinitions).Aggregate(0UL, (sum, digest) => sum + digest).ToString("x16", CultureInfo.InvariantCulture);
 
     private IEnumerable<ulong> AllDefinitions => _definitions.SelectMany(digests => digests).Distinct();
@@ -32,6 +32,6 @@ internal sealed class SlotDigests
         new(Enumerable.Range(0, KeySlot.Count).Where(slot => _sums[slot] != other._sums[slot] || _keys[slot] != other._keys[slot])
             .Select(slot => new SlotRange(slot, slot)));
 
-    /// <summary>Whether every master here has the definitions of all the source's masters, and no others.</summary>
+    /// <summary>Whether every master of this cluster has exactly the function libraries and search indexes of all the source's masters.</summary>
     public bool HasDefinitionsOf(SlotDigests source) => _definitions.All(digests => digests.SetEquals(source.AllDefinitions));
 }

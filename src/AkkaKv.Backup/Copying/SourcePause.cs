@@ -4,9 +4,9 @@ namespace AkkaKv.Backup.Copying;
 /// Pauses the writes at all of the source's masters for one attempt at a cutover. It ends by itself when the attempt stalls, so that a broken target cannot
 /// take the source down.
 /// </summary>
-/// <param name="loop">The loop.</param>
-/// <param name="source">The source.</param>
-/// <param name="readActivity">A number that changes while the attempt makes progress.</param>
+/// <param name="loop">The job's event loop.</param>
+/// <param name="source">The source cluster of the copy.</param>
+/// <param name="readActivity">Returns a counter that changes while the cutover attempt makes progress.</param>
 internal sealed class SourcePause(JobEventLoop loop, CopyEndpoint source, Func<long> readActivity) : IDisposable
 {
     public const long StallMaxMs = 15_000;
@@ -22,10 +22,10 @@ internal sealed class SourcePause(JobEventLoop loop, CopyEndpoint source, Func<l
     private bool _isKept = true;
     private long _endMs;
 
-    /// <summary>Cancelled when the pause has ended before its time.</summary>
+    /// <summary>Cancelled when the source's write pause has ended early.</summary>
     public CancellationToken Lost => _lost.Token;
 
-    /// <summary>Why the pause ended early; null if it has not, or a stop ended it.</summary>
+    /// <summary>Why the source's write pause ended early; null if it has not, or if a stop request ended it.</summary>
     public BackupException? Problem { get; private set; }
 
     public bool IgnoresStop { get; set; }

@@ -4,11 +4,11 @@ using AkkaKv.Backup.Targets;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>The target of a copy, and the point of the work archive that it holds. Nothing is written to it before there is a point to apply.</summary>
-/// <param name="loop">The loop.</param>
-/// <param name="target">The target.</param>
-/// <param name="sourceName">The description in the marks of every copy from this source.</param>
-/// <param name="options">What the first load may remove.</param>
+/// <summary>The target of a copy, and the restore point of the work archive that the target holds. Nothing is written to the target before there is a point to apply.</summary>
+/// <param name="loop">The job's event loop.</param>
+/// <param name="target">The cluster that the copy writes to.</param>
+/// <param name="sourceName">The source's description, which every copy from that source writes into the target's mark keys.</param>
+/// <param name="options">The copy's options, which say what the first load may remove.</param>
 /// <param name="progress">The job's progress.</param>
 internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string sourceName, CopyOptions options, JobProgress progress)
 {
@@ -21,12 +21,12 @@ internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string so
     private Replayer? _replayer;
     private long _completedClears = -1;
 
-    /// <summary>Null while the target is between points or in an unknown state.</summary>
+    /// <summary>The restore point that the target holds; null while the target is between points or in an unknown state.</summary>
     public RestorePoint? Applied { get; private set; }
 
     public bool HasBegun { get; private set; }
 
-    /// <summary>How often a point was applied.</summary>
+    /// <summary>How many times a restore point was applied to the target.</summary>
     public long Steps { get; private set; }
 
     /// <summary>
@@ -35,7 +35,7 @@ internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string so
     /// </summary>
     public bool MayReplace => options.Replaces && !HasBegun && (options.Forces || _state?.Mark is not { Job: Job });
 
-    /// <summary>Changes whenever slots are rebuilt.</summary>
+    /// <summary>A counter that changes whenever slots are rebuilt on the target.</summary>
     public long Clears => _marking.Clears;
 
     public async Task<long> CountKeysAsync(CancellationToken stop) => (await target.InspectAsync(stop)).Keys;
@@ -69,7 +69,7 @@ internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string so
         return null;
     }
 
-    /// <summary>Takes all further points from this archive.</summary>
+    /// <summary>Sets the archive from which all further restore points are read.</summary>
     public void Attach(IArchiveReader archive, RestorePoint? applied)
     {
         (_replayer, Applied) = (new Replayer(loop, archive, _marking, progress), applied);
@@ -97,7 +97,7 @@ internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string so
         await CompleteAsync(point, stop);
     }
 
-    /// <summary>Rewrites some slots, the functions and the users.</summary>
+    /// <summary>Rewrites the given slots, the functions and the users on the target.</summary>
     public async Task RebuildAsync(SlotSet slots, CancellationToken stop)
     {
         var point = Applied!;
@@ -114,11 +114,11 @@ internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string so
     /// <summary>Writes to every shard, so that the next step detects any data loss up to now.</summary>
     public Task ProbeAsync(CancellationToken stop) => target.SetCompleteAsync(true, stop);
 
-    /// <summary>Lets the next run continue from here, if the target holds a point.</summary>
+    /// <summary>Records the applied restore point, if any, on the target, so that the copy's next run can continue from it.</summary>
     public Task SuspendAsync(CancellationToken stop) =>
         HasBegun && Applied is { } point ? target.SuspendAsync(WorkArchive.NameOf(point), stop) : Task.CompletedTask;
 
-    /// <summary>Releases the target. After a transient failure it is still a standby.</summary>
+    /// <summary>Releases the copy's target for normal use. After a transient failure the target is still a standby.</summary>
     public async Task FinishAsync(CancellationToken stop)
     {
         Applied = null;

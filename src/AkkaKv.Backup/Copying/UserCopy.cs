@@ -12,7 +12,7 @@ internal sealed class UserCopy(JobEventLoop loop, ITarget target)
 
     public async Task ApplyAsync(IReadOnlyList<string> before, IReadOnlyList<string> now, TargetState state, CancellationToken stop)
     {
-        // Every server has a default user, so an empty list means that it could not be read.
+        // Every server has a default user, so an empty user list means that the users could not be read.
         if (now.Count == 0)
         {
             return;

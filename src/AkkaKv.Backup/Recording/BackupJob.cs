@@ -13,7 +13,7 @@ internal static class BackupJob
         JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, JobProgress progress, CancellationToken stop) =>
         CreateAsync(loop, access, store, recorderOptions, new ArchiveOptions(), progress, stop);
 
-    /// <summary>Stores one restore point, with bases of its own.</summary>
+    /// <summary>Takes a single backup: one restore point with its own base snapshots.</summary>
     public static async Task<BackupReport> CreateAsync(
         JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress,
         CancellationToken stop)
@@ -35,7 +35,7 @@ internal static class BackupJob
         }
     }
 
-    /// <summary>Stores points until it is stopped.</summary>
+    /// <summary>Runs a continuous backup, which stores restore points until it is stopped.</summary>
     public static async Task FollowAsync(
         JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress,
         CancellationToken stop)

@@ -56,7 +56,7 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
         }
     }
 
-    /// <summary>Returns when the link has ended. It throws only for a stop, or if trying again cannot help.</summary>
+    /// <summary>Runs the replication link until it ends. Throws only for a stop, or if retrying cannot help.</summary>
     public async Task RunAsync()
     {
         var dropped = _dropped.Token;
@@ -91,7 +91,7 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            // Drop has reported the reason.
+            // Drop has already reported why the link ended.
         }
     }
 
@@ -102,7 +102,7 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
         _dropped.Dispose();
     }
 
-    /// <summary>The writer throws only after its own retries. A follower then takes a failed base again, but a failed append is final.</summary>
+    /// <summary>Whether to retry after a failure. The archive writer throws only after its own retries; a continuous backup then takes a failed base again, but a failed append is final.</summary>
     private bool MayRetry(BackupException failure) =>
         _stream is null ? run.MayRetry(failure) : failure.IsTransient && _streamingSince is null && (run.IsContinuous || _storingSince is null);
 
@@ -157,7 +157,7 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
                     _changed.Notify();
                 }
 
-                // Nothing waits for these bytes yet, and fewer, larger reads cost both sides less.
+                // No checkpoint is waiting for the stream's bytes yet, and fewer, larger reads cost both sides less.
                 if (!stream.IsBehind && count < SmallInputBytes)
                 {
                     await _changed.WaitAsync(PollMs, dropped);

@@ -21,7 +21,7 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
 
     public string Topic { get; } = $"Stream of {shard}";
 
-    /// <summary>Null until a base is stored.</summary>
+    /// <summary>The chain's log; null until a base snapshot is stored.</summary>
     public ChainLog? Log { get; private set; }
 
     /// <summary>The estimated bytes of the base that are still to be read.</summary>

@@ -33,6 +33,6 @@ internal sealed class Checkpoint(HostPort master, string replicationId, long off
 
     public IReadOnlyList<string> Users { get; set; } = [];
 
-    /// <summary>The chains that were appended up to this offset in this history.</summary>
+    /// <summary>The chains whose logs have reached this checkpoint's offset in the same replication history.</summary>
     public List<ChainLog> ReachedBy { get; } = [];
 }

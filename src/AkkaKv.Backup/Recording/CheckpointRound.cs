@@ -3,21 +3,21 @@ namespace AkkaKv.Backup.Recording;
 /// <summary>One checkpoint from each available master, all requested at once. It becomes a restore point if they cover each slot exactly once.</summary>
 internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoint)
 {
-    /// <summary>Unix time before the first request was sent. Each round has a later one.</summary>
+    /// <summary>The Unix time just before the round's first checkpoint request was sent. Each round has a later time than the previous round.</summary>
     public long TimeMs => timeMs;
 
-    /// <summary>The same moment on the monotonic clock.</summary>
+    /// <summary>The start of the checkpoint round on the monotonic clock.</summary>
     public long StartedAt => startedAt;
 
-    /// <summary>False if the round only lets the logs advance.</summary>
+    /// <summary>Whether the checkpoint round may become a restore point; false if it only lets the logs advance.</summary>
     public bool SeeksPoint => seeksPoint;
 
-    /// <summary>The masters that have neither answered nor failed.</summary>
+    /// <summary>The number of masters that have neither answered the checkpoint request nor failed.</summary>
     public int Outstanding { get; set; }
 
     public List<(ShardRecorder Shard, Checkpoint Checkpoint)> Answers { get; } = [];
 
-    /// <summary>The answers of the shards that have slots, by their first slot.</summary>
+    /// <summary>The checkpoints of the shards that have slots, sorted by first slot.</summary>
     public List<(ShardRecorder Shard, Checkpoint Checkpoint)> ListOwners() =>
         [.. Answers.Where(answer => !answer.Checkpoint.Slots.IsEmpty).OrderBy(answer => answer.Checkpoint.Slots.Ranges[0].First)];
 

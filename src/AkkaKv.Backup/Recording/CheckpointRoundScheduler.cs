@@ -1,9 +1,9 @@
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Decides when a round starts, whether it may become a point, and whether the masters hold their replies for it.</summary>
+/// <summary>Decides when a checkpoint round starts, whether it may become a restore point, and whether the masters hold back their replies for it.</summary>
 internal sealed class CheckpointRoundScheduler(RecordingRun run, ClusterLayoutMonitor cluster, RestorePointQueue points)
 {
-    /// <summary>A hold and the pause after it last this many times as long as the hold, so clients are held for 2% of the time at most.</summary>
+    /// <summary>The ratio of the interval between reply holds to the length of a hold, so that clients are held for 2% of the time at most.</summary>
     public const int HoldSpacing = 50;
 
     private const long StragglerWaitMinMs = 500;
@@ -12,7 +12,7 @@ internal sealed class CheckpointRoundScheduler(RecordingRun run, ClusterLayoutMo
     private CheckpointRound? _last;
     private long _holdAt = long.MinValue;
 
-    /// <summary>Why the last round could not aim for a point, or null.</summary>
+    /// <summary>Why the last checkpoint round could not aim for a restore point, or null.</summary>
     public string? Obstacle { get; private set; }
 
     /// <summary>

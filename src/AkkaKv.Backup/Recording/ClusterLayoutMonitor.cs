@@ -16,13 +16,13 @@ internal sealed class ClusterLayoutMonitor(RecordingRun run, ClusterFinder finde
 
     public ClusterLayout Layout { get; private set; } = first;
 
-    /// <summary>The slots that a point must cover.</summary>
+    /// <summary>The assigned slots, which a restore point must cover.</summary>
     public SlotSet Assigned { get; private set; } = SlotsOf(first);
 
     /// <summary>Set when a master fails or contradicts the layout, which is then looked up soon.</summary>
     public bool IsSuspect { get; set; }
 
-    /// <summary>Waits through a failover, but fails soon if no server answers at the address.</summary>
+    /// <summary>Finds the cluster's initial layout. Waits through a failover, but fails soon if no server answers at the address.</summary>
     public static async Task<ClusterLayout> FindFirstAsync(
         JobEventLoop loop, ClusterFinder finder, ServerAccess access, long patienceMs, CancellationToken stop)
     {
@@ -95,7 +95,7 @@ internal sealed class ClusterLayoutMonitor(RecordingRun run, ClusterFinder finde
         RequireSameCluster(layout.ClusterId);
         Layout = layout;
 
-        // One node's view may lack a slot for a moment. A point without it would silently lose its keys.
+        // One node's view may lack a slot for a moment. A restore point without that slot would silently lose the slot's keys.
         var slots = SlotsOf(layout);
         _shrunkAt = Assigned.Except(slots).IsEmpty ? null : _shrunkAt ?? run.Loop.NowMs;
         Assigned = run.Loop.NowMs - _shrunkAt >= UnassignedAfterMs ? slots : Assigned.Union(slots);

@@ -27,7 +27,7 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
                 return await CommitAsync(mark, askedMs, round, hold, stop);
             }
 
-            // During a rolling upgrade only some masters support the command.
+            // During a rolling upgrade only some masters support CHECKPOINT.
             _lacksCheckpoints = RecordingRun.IsUnknownCommand(mark.Text);
             if (!_lacksCheckpoints)
             {
@@ -126,7 +126,7 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
             throw Unreadable("EXEC");
         }
 
-        // The third column has the flags. The slots follow the eighth; migrating slots are in brackets.
+        // In a line of CLUSTER NODES, the third column has the flags. The slots follow the eighth column; migrating slots are in brackets.
         var own = nodes.Text.Split('\n').Select(line => line.Trim().Split(' '))
             .FirstOrDefault(columns => columns.Length >= 8 && columns[2].Split(',').Contains("myself"))?[8..];
         if (own is null || !SlotSet.TryParse(string.Join(',', own.Where(range => !range.StartsWith('['))), out var slots))

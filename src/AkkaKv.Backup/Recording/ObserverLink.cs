@@ -14,7 +14,7 @@ internal sealed class ObserverLink(JobEventLoop loop, ServerConnection connectio
     private const int LineLengthMax = 1024;
     private const long SnapshotSilenceMaxMs = 60_000;
 
-    /// <summary>Short, because Redis starts the stream at the first ACK after its snapshot process has ended.</summary>
+    /// <summary>The interval between keepalive ACKs. It is short, because Redis starts the stream at the first ACK after its snapshot process has ended.</summary>
     private const long KeepAliveMs = 250;
 
     private readonly List<UpstreamEffect> _pieces = [];
@@ -40,7 +40,7 @@ internal sealed class ObserverLink(JobEventLoop loop, ServerConnection connectio
             EstimatedBytes = bytes;
         }
 
-        // Valkey needs this to send hash fields that expire. Redis answers with an error.
+        // Valkey needs REPLCONF version before it sends hash fields that expire. Redis answers with an error.
         _knowsVersions = !(await connection.CallAsync(["REPLCONF", "version", "9.0.0"], stop)).IsError;
         await connection.RequireAsync(["REPLCONF", "capa", "eof", "capa", "psync2", "capa", "stream-state", "capa", "observer"], stop);
         connection.Send("PSYNC", from?.ReplicationId ?? "?", $"{from?.Offset + 1 ?? -1}");

@@ -7,7 +7,7 @@ internal sealed class PendingStream(StreamPosition start)
 {
     public const int ReadAheadBytes = 4 << 20;
 
-    /// <summary>Keeps each step of the loop short.</summary>
+    /// <summary>The most stream bytes appended in one step, which keeps each step of the event loop short.</summary>
     private const int StepBytes = 256 << 10;
 
     private readonly StreamScanner _scanner = new(start.Offset, start.Database);
@@ -19,17 +19,17 @@ internal sealed class PendingStream(StreamPosition start)
 
     public string ReplicationId => start.ReplicationId;
 
-    /// <summary>Whether a checkpoint has not been reached yet.</summary>
+    /// <summary>Whether the log has yet to reach a received checkpoint.</summary>
     public bool IsBehind => _checkpoints.Count > 0;
 
     public bool CanAppend => _checkpoints.TryPeek(out var next) && (_scanned < _length || next.Offset <= _scanner.Offset);
 
-    /// <summary>Whether to read more. Only a committed command or transaction may exceed the read-ahead limit, because it must be appended whole.</summary>
+    /// <summary>Whether to read more of the replication stream. Only a committed command or transaction may exceed the read-ahead limit, because it must be appended whole.</summary>
     public bool WantsInput => _length < ReadAheadBytes || (IsBehind && !CanAppend);
 
     public bool Awaits(Checkpoint checkpoint) => _checkpoints.Contains(checkpoint);
 
-    /// <summary>Ignores a checkpoint of another history, or from before the base.</summary>
+    /// <summary>Queues a checkpoint, up to which the stream may be archived. Ignores a checkpoint of another history, or from before the base.</summary>
     public void Commit(Checkpoint checkpoint)
     {
         if (checkpoint.ReplicationId == ReplicationId && checkpoint.Offset >= _scanner.Offset)
@@ -49,7 +49,7 @@ internal sealed class PendingStream(StreamPosition start)
         _length += bytes.Length;
     }
 
-    /// <summary>Appends one step towards the next checkpoint, and returns that if it was reached. Requires <see cref="CanAppend"/>.</summary>
+    /// <summary>Appends part of the stream towards the next checkpoint, and returns the checkpoint if it was reached. Requires <see cref="CanAppend"/>.</summary>
     public Checkpoint? Append(ChainLog log, IArchiveWriter writer)
     {
         var next = _checkpoints.Peek();

@@ -21,10 +21,10 @@ internal sealed class Recorder(
     private readonly List<ShardRecorder> _shards = [];
     private long? _rebaseRequestedAt;
 
-    /// <summary>Takes new bases and adds exactly one point. The caller flushes the writer.</summary>
+    /// <summary>Takes new base snapshots and adds exactly one restore point. The caller flushes the archive writer.</summary>
     public Task<RestorePoint> RecordOnceAsync(CancellationToken stop) => RunAsync(isContinuous: false, stop);
 
-    /// <summary>Adds points until it is stopped. It fails only for a wrong address or login at the start, or when the writer fails.</summary>
+    /// <summary>Adds restore points until the recorder is stopped. Fails only for a wrong address or login at the start, or when the archive writer fails.</summary>
     public Task FollowAsync(CancellationToken stop) => RunAsync(isContinuous: true, stop);
 
     /// <summary>Requests a new base for every shard, one after the other, regardless of the size of its log.</summary>
@@ -85,7 +85,7 @@ internal sealed class Recorder(
         }
     }
 
-    /// <summary>One shard at a time, because snapshots compete for the network and the store.</summary>
+    /// <summary>Takes a new base snapshot for one shard at a time, because snapshots compete for the network and the store.</summary>
     private void RebaseOldest()
     {
         if (_shards.Exists(shard => shard.IsRebasing))
@@ -160,7 +160,7 @@ internal sealed class Recorder(
             run.Warn(PointsTopic, $"none can be taken, because {obstacle}");
         }
 
-        // Long holds are far apart, so allow time for several attempts.
+        // Long reply holds are far apart, so allow time for several attempts at a restore point.
         if (!run.IsContinuous && stalledMs > PatienceMs + (3L * CheckpointRoundScheduler.HoldSpacing * options.HoldMs))
         {
             var detail = run.Problem is var (topic, message) ? $" {topic}: {message}." : "";

@@ -8,7 +8,7 @@ internal sealed record RecorderOptions
 
     public long PointIntervalMs { get; init; } = 100;
 
-    /// <summary>A chain is replaced when its log is larger than both this and its base.</summary>
+    /// <summary>A chain gets a new base snapshot when its log is larger than both this size and its current base.</summary>
     public long RebaseMinBytes { get; init; } = 64 << 20;
 
     /// <summary>A chain is also replaced at this age, so that retention can remove it; null: never.</summary>

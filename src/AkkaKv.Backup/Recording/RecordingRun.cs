@@ -25,7 +25,7 @@ internal sealed class RecordingRun(
     /// <summary>Wakes the recorder when a round or a log has advanced, or a task has ended.</summary>
     public LoopSignal Changed { get; } = new(loop);
 
-    /// <summary>The latest hold. Clients wait while it lasts, so long steps must wait for its end.</summary>
+    /// <summary>The latest hold of the masters' replies. Clients wait while it lasts, so long steps must wait for its end.</summary>
     public CheckpointBarrier? Hold { get; set; }
 
     public RestorePoint? LastPoint { get; set; }
@@ -38,7 +38,7 @@ internal sealed class RecordingRun(
 
     public Task WaitForHoldAsync(CancellationToken stop) => Hold?.WaitAsync(stop) ?? Task.CompletedTask;
 
-    /// <summary>Lets a task go on in the background. Its exception ends the run.</summary>
+    /// <summary>Tracks a background task, whose exception ends the recording.</summary>
     public void Watch(Task task) => _tasks.Add(NotifyAfterAsync(task));
 
     /// <summary>Forgets the tasks that have ended, and throws if one has failed.</summary>
@@ -61,9 +61,7 @@ internal sealed class RecordingRun(
         }
     }
 
-    /// <summary>
-    /// A missing permission or command before the first point is a mistake in the setup. Later it may be a change that an operator will undo.
-    /// </summary>
+    /// <summary>Whether to retry after a server's refusal. A missing permission or command before the first restore point is a setup mistake; later it may be a change that an operator will undo.</summary>
     public bool MayRetry(BackupException refusal) =>
         LastPoint is not null || !(refusal.Failure is BackupFailureKind.Denied or BackupFailureKind.Usage || IsUnknownCommand(refusal.Message));
 

@@ -21,7 +21,7 @@ internal sealed class RestorePointQueue(RecordingRun run, ClusterLayoutMonitor c
 
     public void Enqueue(CheckpointRound round, bool hadHold) => _rounds.Enqueue((round, hadHold));
 
-    /// <summary>Adds the points that are ready, and drops the rounds that cannot become one.</summary>
+    /// <summary>Adds the restore points that are ready, and drops the checkpoint rounds that cannot become a point.</summary>
     public void Advance()
     {
         while (_rounds.TryPeek(out var next) && next.Round.Outstanding == 0 && !run.Writer.IsFull)

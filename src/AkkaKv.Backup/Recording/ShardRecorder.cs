@@ -27,12 +27,12 @@ internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor clust
     /// <summary>How long the last successful checkpoint took.</summary>
     public long LatencyMs { get; private set; }
 
-    /// <summary>Whether it can take part in a round.</summary>
+    /// <summary>Whether the shard can take part in a checkpoint round.</summary>
     public bool IsAvailable => _probe is not null && !_isBusy;
 
     public bool IsRebasing => _replacement is not null;
 
-    /// <summary>Connects in the background, unless it is connected to this master.</summary>
+    /// <summary>Connects to the given master in the background, unless already connected to it.</summary>
     public void Follow(HostPort master)
     {
         if (_probe is not null && _probe.Address != master)
@@ -65,7 +65,7 @@ internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor clust
         _replacement?.Commit(checkpoint);
     }
 
-    /// <summary>Takes a new base by a second link. Points name the old chain until the new one has caught up.</summary>
+    /// <summary>Takes a new base snapshot over a second link. Restore points refer to the old chain until the new chain has caught up.</summary>
     public void BeginRebase() => _replacement = new ChainRecorder(run, name, stop);
 
     /// <summary>Ends the shard's chains after it has left the cluster.</summary>

@@ -18,7 +18,7 @@ internal sealed class StreamScanner(long offset, int database)
     private long _position;
     private int _commandStart;
 
-    /// <summary>-1 between two commands.</summary>
+    /// <summary>The arguments of the current command that are still to be scanned; -1 between two commands.</summary>
     private int _argumentsLeft = -1;
     private int _selected = database;
     private bool _isInTransaction;
@@ -33,7 +33,7 @@ internal sealed class StreamScanner(long offset, int database)
     /// <summary>The events before <see cref="Offset"/>, until the caller clears them. Their time is on the master's clock, or 0 if it is unknown.</summary>
     public List<DatabaseEvent> Events { get; } = [];
 
-    /// <summary>Takes the stream from <see cref="Offset"/> on, and returns how far that has advanced.</summary>
+    /// <summary>Scans the replication stream from <see cref="Offset"/> on, and returns how many bytes the offset has advanced.</summary>
     /// <exception cref="InvalidDataException">The bytes are not valid commands.</exception>
     public int Scan(Span<byte> input)
     {
@@ -121,7 +121,7 @@ internal sealed class StreamScanner(long offset, int database)
         }
     }
 
-    /// <summary>Settings include passwords in clear text, and no restore applies them. The length stays, because offsets count bytes.</summary>
+    /// <summary>Blanks the values of replicated settings, because they include clear-text passwords and no restore applies them. The length stays, because offsets count bytes.</summary>
     private static void BlankValues(Span<byte> pairs)
     {
         while (!pairs.IsEmpty)

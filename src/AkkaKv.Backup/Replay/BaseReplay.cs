@@ -9,7 +9,7 @@ namespace AkkaKv.Backup.Replay;
 /// <summary>Writes the keys of one RDB as the commands of a slot move, which overwrite existing keys.</summary>
 internal sealed class BaseReplay : RdbKeyReader
 {
-    /// <summary>A larger value goes in parts, because one RESTORE would stall the target.</summary>
+    /// <summary>The largest value sent in one RESTORE. A larger value is sent in parts, so that it does not stall the target.</summary>
     private const int WholeValueBytesMax = 256 * 1024;
     private const int StepsPerSlice = 16;
 
@@ -147,7 +147,7 @@ internal sealed class BaseReplay : RdbKeyReader
             await Task.Yield();
         }
 
-        // This drops the key attributes, which only the target of a slot move accepts.
+        // The key attributes are dropped, because only the target of a slot move accepts them.
         _commands.FlushStrings();
         _output.Restart();
     }

@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Turns bytes that are cut anywhere into whole commands.</summary>
+/// <summary>Reassembles whole commands from arbitrarily split pieces of a replication stream.</summary>
 internal sealed class CommandBuffer
 {
     private readonly RequestParser _parser = new() { BulkLengthMax = int.MaxValue };

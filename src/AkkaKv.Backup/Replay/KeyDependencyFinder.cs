@@ -13,7 +13,7 @@ internal sealed class KeyDependencyFinder(KeySelection selection)
     private readonly CommandBuffer _buffer = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
-    /// <summary>The inputs of keys that are not needed so far.</summary>
+    /// <summary>For each key that the selection does not need so far, the keys from which it derives.</summary>
     private readonly Dictionary<byte[], HashSet<byte[]>> _inputsOf = new(ByteKeyComparer.Instance);
 
     public Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop) =>

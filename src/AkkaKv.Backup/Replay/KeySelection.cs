@@ -18,7 +18,7 @@ internal sealed class KeySelection(SlotSet slots, byte[]? glob)
     private readonly bool _hasAllSlots = slots.IsAll;
     private readonly Dictionary<byte[], byte[]> _temporaryNames = new(ByteKeyComparer.Instance);
 
-    /// <summary>Matches every temporary name.</summary>
+    /// <summary>A glob that matches every temporary key name of a replay.</summary>
     public static ReadOnlySpan<byte> TemporaryGlob => "akkakv-replay:{*"u8;
 
     public SlotSet Slots => slots;
@@ -33,7 +33,7 @@ internal sealed class KeySelection(SlotSet slots, byte[]? glob)
 
     public ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> key) => TemporaryNameOf(key) is { } name ? name : key;
 
-    /// <summary>Returns false if the key is needed already.</summary>
+    /// <summary>Adds a key from which a wanted key derives. Returns false if the key is already selected.</summary>
     public bool AddInput(ReadOnlySpan<byte> key)
     {
         if (Needs(key))

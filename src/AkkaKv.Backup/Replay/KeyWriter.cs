@@ -23,7 +23,7 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
 
     public DatabaseMap Databases => databases;
 
-    /// <summary>A write was left out because the selection lacks one of its inputs. The selected keys are wrong from there on.</summary>
+    /// <summary>Whether a write was skipped because the selection lacks a key that the write reads. The selected keys are wrong from that write on.</summary>
     public bool LacksInput { get; private set; }
 
     /// <summary>Writes a string that the selection needs.</summary>
@@ -87,7 +87,7 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
         }
     }
 
-    /// <summary>Removes the inputs whose real names lie in some slots.</summary>
+    /// <summary>Removes the temporary copies of input keys whose real names hash to the given slots.</summary>
     public async Task RemoveInputsAsync(SlotSet slots, CancellationToken stop)
     {
         foreach (var input in selection.Inputs.Where(input => slots.Has(KeySlot.Of(input))))

@@ -21,13 +21,13 @@ internal sealed class LibrarySet
 
     public LibrarySet With(IEnumerable<byte[]> sources) => new(_sources.SetItems(sources.Select(source => KeyValuePair.Create(NameOf(source), source))));
 
-    /// <summary>Of two libraries with one name, this set's is kept.</summary>
+    /// <summary>Merges two sets of function libraries. If both have a library of the same name, this set's library is kept.</summary>
     public LibrarySet Union(LibrarySet other) => new(other._sources.SetItems(_sources));
 
     public bool IsSameAs(LibrarySet? other) =>
         other?.Count == Count && _sources.Values.Zip(other._sources.Values).All(pair => pair.First.AsSpan().SequenceEqual(pair.Second));
 
-    /// <summary>The set after a FUNCTION command that has succeeded.</summary>
+    /// <summary>Returns the function libraries that result from a successful FUNCTION command.</summary>
     public LibrarySet After(string subcommand, in Arguments command)
     {
         var last = command[command.Count - 1];

@@ -3,11 +3,11 @@ using AkkaKv.Backup.Archives;
 namespace AkkaKv.Backup.Replay;
 
 /// <summary>The parts of logs that lead from a shard's position at one point to a later position, through chains that replace each other.</summary>
-/// <param name="Start">The position at the earlier point.</param>
-/// <param name="Steps">In the stream's order; none is empty.</param>
+/// <param name="Start">The shard's position at the earlier restore point.</param>
+/// <param name="Steps">The non-empty log ranges to replay, in stream order.</param>
 internal sealed record LogPath(ShardPosition Start, IReadOnlyList<(string ChainId, long From, long To)> Steps)
 {
-    /// <summary>Returns null if the history does not continue, or the archive no longer has all of it.</summary>
+    /// <summary>Finds the log ranges from a restore point to a later shard position. Returns null if the history does not continue, or the archive no longer has all of it.</summary>
     public static async Task<LogPath?> FindAsync(IArchiveReader archive, RestorePoint from, ShardPosition to, CancellationToken stop)
     {
         var steps = new List<(string ChainId, long From, long To)>();
@@ -32,7 +32,7 @@ internal sealed record LogPath(ShardPosition Start, IReadOnlyList<(string ChainI
             : new LogPath(start, [.. steps.Select(step => step with { From = Math.Max(step.From, start.Offset) }).Where(step => step.From < step.To)]);
     }
 
-    /// <summary>The chain that this one replaces; null if there is none, or retention has removed it.</summary>
+    /// <summary>Finds the older chain that the given chain replaces; null if there is none, or retention has removed it.</summary>
     public static async Task<Chain?> FindFormerAsync(IArchiveReader archive, Chain chain, CancellationToken stop)
     {
         try

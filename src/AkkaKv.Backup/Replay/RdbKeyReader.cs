@@ -62,13 +62,13 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
 
     void IRdbSink.OnModuleSkipped(string module)
     {
-        // Such data belong to no key.
+        // Data of a skipped module belongs to no key, so there is nothing to do.
     }
 
-    /// <summary>A complete key. The entry is valid during the call.</summary>
+    /// <summary>Called for each completely loaded key. The entry is valid only during the call.</summary>
     protected abstract void OnValue(Entry entry);
 
-    /// <summary>A string. Unless this is overridden, it goes through the scratch store to <see cref="OnValue"/>.</summary>
+    /// <summary>Called for each string key. By default the string goes through the scratch store to <see cref="OnValue"/>.</summary>
     protected virtual void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts) => OnString(key, value, facts);
 
     /// <summary>Lets <see cref="OnValue"/> keep its entry: returns the store that holds it, which the caller disposes.</summary>

@@ -12,7 +12,7 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     /// <summary>The stream states at the positions that earlier calls have reached.</summary>
     private readonly Dictionary<(string ChainId, long Offset), StreamState> _states = [];
 
-    /// <summary>The selections of a check, with the inputs that it has found.</summary>
+    /// <summary>The key selection for each shard position that was verified, with the input keys that the verification found.</summary>
     private readonly Dictionary<ShardPosition, KeySelection> _checked = [];
     private readonly HashSet<string> _reportedLosses = [];
     private LibrarySet? _sentLibraries;
@@ -37,7 +37,7 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
         return (await FindLibrariesAsync(point, stop), indexes);
     }
 
-    /// <summary>The target holds <paramref name="from"/>, or no keys if that is null. Afterwards it holds <paramref name="to"/>, committed.</summary>
+    /// <summary>Advances the target from the restore point <paramref name="from"/> (null: an empty target) to <paramref name="to"/>, and commits.</summary>
     public async Task AdvanceAsync(RestorePoint? from, RestorePoint to, CancellationToken stop)
     {
         var stale = SlotSet.All;
@@ -153,7 +153,7 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
         return Conclude(shard, log);
     }
 
-    /// <summary>Returns whether the log has reached the position.</summary>
+    /// <summary>Finishes a log replay, and returns whether the replay has reached the shard position.</summary>
     private bool Conclude(ShardPosition position, LogReplay log)
     {
         if (!log.IsStuck)

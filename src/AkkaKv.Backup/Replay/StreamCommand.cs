@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Facts about the commands of a replication stream.</summary>
+/// <summary>Classifies the commands of a replication stream.</summary>
 internal static class StreamCommand
 {
     public static CommandRow RowOf(in Arguments command)
@@ -15,13 +15,13 @@ internal static class StreamCommand
         return row.AcceptsCount(command.Count) ? row : throw Unsupported(command);
     }
 
-    /// <summary>Redis's SFLUSH, which has no row in our command table.</summary>
+    /// <summary>Whether the command is Redis's SFLUSH, which has no row in our command table.</summary>
     public static bool IsSlotFlush(in Arguments command) => Ascii.EqualsIgnoreCase(command[0], "SFLUSH"u8);
 
     public static NotSupportedException Unsupported(in Arguments command) =>
         new($"it has the command {IncompatibleKey.Quote(command[0])}, which AkkaKv cannot replay");
 
-    /// <summary>PFCOUNT is propagated when it has stored its result in the value.</summary>
+    /// <summary>Whether a command writes keys. PFCOUNT counts, because it is propagated when it has stored its result in the value.</summary>
     public static bool WritesKeys(CommandRow row) => row.Keys.Count > 0 && (row.Has(CommandFlags.Write) || row.Name == "pfcount");
 
     /// <summary>For a command that treats each key by itself, the number of arguments per key; otherwise 0.</summary>
@@ -72,7 +72,7 @@ internal static class StreamCommand
     public static int ForeignJustId(CommandRow row, in Arguments command) =>
         command.Count == 12 && row.Name == "xclaim" && command[10].SequenceEqual("JUSTID"u8) ? 10 : 0;
 
-    /// <summary>Whether it is a SORT whose patterns read keys that it does not name.</summary>
+    /// <summary>Whether the command is a SORT whose patterns read keys that the command does not name.</summary>
     public static bool ReadsByPattern(CommandRow row, in Arguments command)
     {
         for (var i = 2; i + 1 < command.Count && row.Name == "sort"; i++)
@@ -97,7 +97,7 @@ internal static class StreamCommand
         return new SlotRange(Number(first, end), end);
     }
 
-    /// <summary>The slots that pairs of arguments name, from a position on.</summary>
+    /// <summary>Parses pairs of arguments as slot ranges, starting at the given argument position.</summary>
     public static SlotSet Ranges(in Arguments command, int from)
     {
         var ranges = new List<SlotRange>();

@@ -15,10 +15,10 @@ internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : ITarge
 {
     private readonly Store _scratch = new(1, loop.Machine.Random.NextUInt64());
 
-    /// <summary>The keys from snapshots, and the writes from logs.</summary>
+    /// <summary>The number of keys read from snapshots, and of writes read from logs.</summary>
     public (long Keys, long Writes) Counts { get; set; }
 
-    /// <summary>If given, gets the number of keys in each slot.</summary>
+    /// <summary>An optional array that receives the number of keys in each slot.</summary>
     public long[]? KeysBySlot { get; init; }
 
     public bool IsFull => false;

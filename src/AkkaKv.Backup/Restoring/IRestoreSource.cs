@@ -3,7 +3,7 @@ namespace AkkaKv.Backup.Restoring;
 /// <summary>The data of a restore: a point of an archive, or plain files.</summary>
 internal interface IRestoreSource
 {
-    /// <summary>The lines of ACL LIST.</summary>
+    /// <summary>The backup's users, as lines of ACL LIST.</summary>
     IReadOnlyList<string> Users { get; }
 
     /// <summary>Reads and checks everything for a target with this many databases. Returns the source's part of the report.</summary>

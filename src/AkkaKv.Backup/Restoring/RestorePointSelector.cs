@@ -85,7 +85,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
             return point;
         }
 
-        // A point's offsets are taken a little after its time, so even an earlier point may have the flush.
+        // A restore point's offsets are read shortly after its timestamp, so even an earlier point may include the flush.
         var clean = before;
         while (await HasFlushAsync(clean, stop) && (await archive.FindPointsAsync(clean.TimeMs - 1, stop)).Before is { } earlier
             && clean.TimeMs - earlier.TimeMs <= 2 * GapMinMs)
@@ -178,7 +178,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return false;
     }
 
-    /// <summary>The position of the first flush to be left out, if this position includes one. A new base may have its effect already.</summary>
+    /// <summary>Finds the position of the first flush that the restore must leave out, if the given shard position includes such a flush. A new base snapshot may already have the flush's effect.</summary>
     private async Task<ShardPosition?> FindFlushAsync(ShardPosition position, CancellationToken stop, long withinMs = long.MaxValue)
     {
         var chain = await archive.FindChainAsync(position.ChainId, stop);

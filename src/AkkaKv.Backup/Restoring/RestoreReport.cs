@@ -14,7 +14,7 @@ internal sealed record RestoreReport
     /// <summary>Whether the replay has ended just before a FLUSHALL or FLUSHDB.</summary>
     public bool EndsBeforeFlush { get; init; }
 
-    /// <summary>The source's shards, or the number of files.</summary>
+    /// <summary>The number of the source's shards, or of RDB files.</summary>
     public int SourceShards { get; init; }
 
     public int TargetShards { get; init; }
@@ -22,32 +22,32 @@ internal sealed record RestoreReport
     /// <summary>The size of the snapshots and logs.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>The keys taken from snapshots.</summary>
+    /// <summary>The number of keys taken from snapshots.</summary>
     public long BaseKeys { get; init; }
 
-    /// <summary>The writes taken from logs.</summary>
+    /// <summary>The number of writes taken from logs.</summary>
     public long LogWrites { get; init; }
 
     /// <summary>The keys of plain files that were left out because they have expired.</summary>
     public long ExpiredKeys { get; init; }
 
-    /// <summary>All keys of the target before the restore.</summary>
+    /// <summary>The number of keys in the target before the restore.</summary>
     public long KeysBefore { get; init; }
 
-    /// <summary>All keys of the target afterwards, including those that are about to expire; null for a dry run.</summary>
+    /// <summary>The number of keys in the target after the restore, including keys about to expire; null for a dry run.</summary>
     public long? Keys { get; init; }
 
     public int Libraries { get; init; }
 
-    /// <summary>The search indexes.</summary>
+    /// <summary>The number of search indexes in the restored data.</summary>
     public int Indexes { get; init; }
 
     /// <summary>The users that were created or overwritten.</summary>
     public IReadOnlyList<string> Users { get; init; } = [];
 
-    /// <summary>The other users of the backup, each with the reason in parentheses.</summary>
+    /// <summary>The backup's users that were not restored, each with the reason in parentheses.</summary>
     public IReadOnlyList<string> SkippedUsers { get; init; } = [];
 
-    /// <summary>Sentences that the operator should read.</summary>
+    /// <summary>Warnings about the restore for the operator, one sentence each.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 }

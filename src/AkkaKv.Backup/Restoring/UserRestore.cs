@@ -6,12 +6,12 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>Gives a target the users of a restore point. It never changes those on which the target or this tool depend, and removes none.</summary>
+/// <summary>Restores the ACL users of a restore point on a target. It removes no user, and never changes users on which the target or this tool depend.</summary>
 internal sealed class UserRestore
 {
     private readonly List<OwnedArguments> _commands = [];
 
-    /// <summary>Decides what to do with the lines of ACL LIST, and writes nothing.</summary>
+    /// <summary>Plans which users from the lines of ACL LIST to restore, without writing to the target.</summary>
     public UserRestore(IReadOnlyList<string> lines, TargetState state, bool replaces)
     {
         foreach (var line in lines)
@@ -38,10 +38,10 @@ internal sealed class UserRestore
 
     public List<string> Restored { get; } = [];
 
-    /// <summary>Names, each with the reason in parentheses.</summary>
+    /// <summary>The names of the users that are not restored, each with the reason in parentheses.</summary>
     public List<string> Skipped { get; } = [];
 
-    /// <summary>Set if the target could not save the users.</summary>
+    /// <summary>A warning if the target could not save the users; otherwise null.</summary>
     public string? Warning { get; private set; }
 
     /// <summary>Sends the users to the target. Safe to repeat.</summary>

@@ -9,7 +9,7 @@ namespace AkkaKv.Backup.Servers;
 /// </summary>
 internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
 {
-    /// <summary>How long other nodes may take to contradict a layout.</summary>
+    /// <summary>How long to wait for other nodes to contradict the cluster layout that one node has reported.</summary>
     private const long GraceMs = 300;
 
     private const long ForgetAfterMs = 600_000;
@@ -23,7 +23,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
     private ClusterLayout? _last;
     private long _listenAtMs = long.MinValue;
 
-    /// <summary>Makes one attempt. Throws a transient <see cref="BackupException"/> while there is no master.</summary>
+    /// <summary>Makes one attempt to find the cluster's layout. Throws a transient <see cref="BackupException"/> while there is no master.</summary>
     public async Task<ClusterLayout> FindAsync(CancellationToken stop)
     {
         var round = new LookupRound(new LoopSignal(loop));
@@ -54,7 +54,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
             {
                 var failure = Explain(round, views);
 
-                // Until a layout is found, the id may be that of a node with another cluster's directory.
+                // Until a layout is found, a reported cluster id may come from a node that has another cluster's directory.
                 if (_last is null)
                 {
                     _clusterId = "";

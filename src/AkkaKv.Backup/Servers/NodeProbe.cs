@@ -18,8 +18,8 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
         return new HostPort(text[..colon].Trim('[', ']'), (int)InfoLines.NumberOf(text[colon..].TrimStart(':')));
     }
 
-    /// <param name="masterName">The master to ask a sentinel for; empty: all.</param>
-    /// <param name="stop">Ends the wait.</param>
+    /// <param name="masterName">The name of the master to ask a sentinel for; empty: all masters.</param>
+    /// <param name="stop">Cancels the wait for the server's answer.</param>
     public async Task<NodeView> AskAsync(string masterName, CancellationToken stop)
     {
         BackupException? refusal = null;
@@ -80,7 +80,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
         var reply = await connection.CallAsync(["CHECKPOINT", "NODES"], stop);
         if (reply.IsError && reply.Text.StartsWith("ERR unknown", StringComparison.Ordinal))
         {
-            // An earlier release. Its nodes refuse this id, and its routers the command. The replicas in INFO lead to the masters behind a router.
+            // The server runs an earlier release, whose data nodes refuse this client id and whose routers refuse the command. The replicas in INFO lead to the masters behind a router.
             return view with { IsRouter = (await connection.CallAsync(["CLIENT", "ROUTED", "0"], stop)).Text.Contains("router", StringComparison.Ordinal) };
         }
 
@@ -101,7 +101,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
         };
     }
 
-    /// <summary>A line is: id, address@bus, flags, master's id, ping, pong, epoch, link, slots. Redis names the TLS ports to a client that uses TLS.</summary>
+    /// <summary>Parses CLUSTER NODES, whose lines are: id, address@bus, flags, master's id, ping, pong, epoch, link, slots. Redis names the TLS ports to a client that uses TLS.</summary>
     private static NodeView ReadClusterNodes(NodeView view, string text)
     {
         var rows = text.Split('\n').Select(line => line.TrimEnd().Split(' ')).Where(row => row.Length >= 8 && !Has(row, "handshake")).ToList();

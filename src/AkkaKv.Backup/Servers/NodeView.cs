@@ -5,18 +5,18 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Servers;
 
 /// <summary>One server's report about itself and its cluster.</summary>
-/// <param name="Address">Where it was reached.</param>
-/// <param name="Info">The server and replication sections of its INFO. A router passes on those of a master.</param>
+/// <param name="Address">The address at which the server was reached.</param>
+/// <param name="Info">The server and replication sections of the server's INFO. A router passes on a master's sections.</param>
 internal sealed record NodeView(HostPort Address, InfoLines Info)
 {
     public bool IsRouter { get; init; }
 
     public bool HasCheckpoints { get; init; }
 
-    /// <summary>The shard of a server that has checkpoints.</summary>
+    /// <summary>The server's shard name, if the server supports CHECKPOINT.</summary>
     public string ShardName { get; init; } = "";
 
-    /// <summary>The version of its slot map; 0 if it has none, or has no checkpoints.</summary>
+    /// <summary>The version of the server's slot map; 0 if the server has no map or does not support CHECKPOINT.</summary>
     public long MapVersion { get; init; }
 
     /// <summary>The masters that a sentinel or a node in cluster mode lists.</summary>
@@ -25,10 +25,10 @@ internal sealed record NodeView(HostPort Address, InfoLines Info)
     /// <summary>The node's id in CLUSTER NODES.</summary>
     public string NodeId { get; init; } = "";
 
-    /// <summary>The data nodes that it has named.</summary>
+    /// <summary>The addresses of the data nodes that the server has reported.</summary>
     public IReadOnlyList<HostPort> Peers { get; init; } = [];
 
-    /// <summary>The sentinels that it has named.</summary>
+    /// <summary>The addresses of the sentinels that the server has reported.</summary>
     public IReadOnlyList<HostPort> Sentinels { get; init; } = [];
 
     public bool IsSentinel => Mode == "sentinel";
@@ -41,10 +41,10 @@ internal sealed record NodeView(HostPort Address, InfoLines Info)
 
     public bool HoldsLease => IsMaster && Info["write_lease"] == "held";
 
-    /// <summary>False for a server that needs no lease.</summary>
+    /// <summary>Whether the server is awaiting or has lost its write lease; false for a server that needs no lease.</summary>
     public bool LacksLease => Info["write_lease"] is "awaited" or "lost";
 
-    /// <summary>Empty if it has none, or has not learned it yet.</summary>
+    /// <summary>The server's cluster id; empty if the server has none, or has not learned it yet.</summary>
     public string ClusterId => ClusterIds.IsId(Info["cluster_id"]) ? Info["cluster_id"] : "";
 
     public string RunId => Info["run_id"];
@@ -55,12 +55,12 @@ internal sealed record NodeView(HostPort Address, InfoLines Info)
 }
 
 /// <summary>A master in another server's list.</summary>
-/// <param name="Name">The name of its shard; in CLUSTER NODES its node id.</param>
-/// <param name="Address">Its port for clients.</param>
-/// <param name="Epoch">Grows with each failover.</param>
-/// <param name="Slots">Its slots.</param>
+/// <param name="Name">The name of the master's shard; in CLUSTER NODES, the master's node id.</param>
+/// <param name="Address">The master's address for clients.</param>
+/// <param name="Epoch">The master's configuration epoch, which grows with each failover.</param>
+/// <param name="Slots">The slots that the master serves.</param>
 internal sealed record ListedMaster(string Name, HostPort Address, long Epoch, SlotSet Slots)
 {
-    /// <summary>The node ids of its replicas in CLUSTER NODES.</summary>
+    /// <summary>The node ids of the master's replicas in CLUSTER NODES.</summary>
     public IReadOnlyList<string> ReplicaIds { get; init; } = [];
 }

@@ -9,7 +9,7 @@ internal sealed class OnDemandSocket(JobEventLoop loop, ConnectedSocket socket, 
     private readonly LoopSignal _changed = new(loop);
     private bool _hasStarted;
 
-    /// <summary>While this is true, the buffer belongs to the network's thread.</summary>
+    /// <summary>Whether a receive is running, during which the buffer belongs to the network's thread.</summary>
     private bool _isReceiving;
     private bool _hasEnded;
 
@@ -24,7 +24,7 @@ internal sealed class OnDemandSocket(JobEventLoop loop, ConnectedSocket socket, 
         }
     }
 
-    /// <summary>Waits for more input. Returns why none came, or null.</summary>
+    /// <summary>Waits for more input. Returns null on success, or else the reason why no input arrived.</summary>
     public async Task<string?> ReceiveAsync(long silenceMaxMs, CancellationToken stop)
     {
         if (!_isReceiving)

@@ -4,9 +4,9 @@ using AkkaKv.Settings;
 namespace AkkaKv.Backup.Servers;
 
 /// <summary>A password file that is read again for each login, because the password may be rotated while the tool runs.</summary>
-/// <param name="disk">The disk.</param>
-/// <param name="path">The file.</param>
-/// <param name="first">The password that it had at the start.</param>
+/// <param name="disk">The disk that holds the password file.</param>
+/// <param name="path">The path of the password file.</param>
+/// <param name="first">The password that the file held at startup.</param>
 internal sealed class PasswordFile(IDisk disk, string path, string first)
 {
     private readonly SecretFile _file = new("", path);
@@ -23,7 +23,7 @@ internal sealed class PasswordFile(IDisk disk, string path, string first)
         return _last;
     }
 
-    /// <summary>A pipe has no length, and a second read of one may block.</summary>
+    /// <summary>Whether the password file has a non-zero length. A pipe has no length, and reading a pipe again may block.</summary>
     private bool HasContent()
     {
         try

@@ -6,10 +6,10 @@ namespace AkkaKv.Backup.Servers;
 /// <summary>Finds sentinels, and asks them for their masters.</summary>
 internal static class SentinelProbe
 {
-    /// <summary>Sentinels send a hello message every two seconds, but skip some during a failover.</summary>
+    /// <summary>How long to listen for sentinels' hello messages. They are sent every two seconds, but some are skipped during a failover.</summary>
     private const long ListenMs = 10_000;
 
-    /// <summary>Adds the master of that name to the view, or all masters if the name is empty.</summary>
+    /// <summary>Asks a sentinel for the named master, or for all masters if the name is empty, and adds the answer to the view.</summary>
     public static async Task<NodeView> AskAsync(ServerConnection connection, NodeView view, string masterName, CancellationToken stop)
     {
         var all = (await connection.RequireAsync(["SENTINEL", "MASTERS"], stop)).Items
@@ -27,7 +27,7 @@ internal static class SentinelProbe
                 $"The sentinel at {view.Address} does not watch {masterName}. It watches {string.Join(", ", all.Select(master => master.Name))}");
         }
 
-        // During a failover only this command names the promoted replica, while the epoch is the new one already.
+        // During a failover only GET-MASTER-ADDR-BY-NAME names the promoted replica, although the epoch is already the new one.
         if ((await connection.CallAsync(["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masters[0].Name], stop)).Items is [var host, var port])
         {
             masters[0] = masters[0] with { Address = NodeProbe.ReadAddress($"{host.Text}:{port.Text}") };
@@ -62,7 +62,7 @@ internal static class SentinelProbe
         }
         catch (Exception e) when (e is BackupException or OperationCanceledException)
         {
-            // Ignored: a new master can also be found through the replicas.
+            // The failure is ignored, because a new master can also be found through the replicas.
         }
     }
 

@@ -7,7 +7,7 @@ namespace AkkaKv.Backup.Servers;
 /// <summary>The address and credentials of a server or cluster. It is not a record, because a record's ToString would print the passwords.</summary>
 internal sealed class ServerAccess
 {
-    /// <summary>Any node, router or sentinel.</summary>
+    /// <summary>The address of any data node, router or sentinel of the cluster.</summary>
     public required HostPort Address { get; init; }
 
     public string User { get; init; } = "";
@@ -20,7 +20,7 @@ internal sealed class ServerAccess
     /// <summary>Reads the file of <see cref="SentinelPassword"/> again, for each login; null: there is none.</summary>
     public Func<SecretPair>? ReadSentinelPasswords { get; init; }
 
-    /// <summary>Null: without TLS.</summary>
+    /// <summary>The TLS certificates for connections to the servers; null: no TLS.</summary>
     public TlsContext? Tls { get; init; }
 
     /// <summary>The master to ask a sentinel for; empty: the only one that it watches.</summary>

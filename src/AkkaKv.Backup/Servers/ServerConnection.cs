@@ -61,14 +61,14 @@ internal sealed class ServerConnection : IDisposable
         Send(request);
     }
 
-    /// <summary>Returns the reply, which may be an error.</summary>
+    /// <summary>Sends a command and returns its reply, which may be an error.</summary>
     public Task<RespValue> CallAsync(string[] words, CancellationToken stop)
     {
         Send(words);
         return ReadAsync(stop);
     }
 
-    /// <summary>Returns the reply, or throws its <see cref="Refusal"/>.</summary>
+    /// <summary>Sends a command and returns its reply; an error reply is thrown as a <see cref="Refusal"/>.</summary>
     public async Task<RespValue> RequireAsync(string[] words, CancellationToken stop)
     {
         var reply = await CallAsync(words, stop);
@@ -107,7 +107,7 @@ internal sealed class ServerConnection : IDisposable
 
     public void Consume(int count) => _socket.Consume(count);
 
-    /// <summary>The exception for an error reply. Those of a failover, a slot move or a start are transient.</summary>
+    /// <summary>Creates the exception for an error reply. Errors caused by a failover, a slot move or a server's start are transient.</summary>
     public BackupException Refusal(string command, string error) => new(
         error.Split(' ')[0] switch
         {

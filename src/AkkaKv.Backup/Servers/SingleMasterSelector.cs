@@ -15,11 +15,11 @@ internal sealed class SingleMasterSelector(HostPort given)
     private readonly HashSet<HostPort> _detached = [];
     private NodeView? _last;
 
-    /// <summary>Whether the node has had our data.</summary>
+    /// <summary>Whether the node shares our master's replication history, or is a server process that was seen in our cluster.</summary>
     public bool Knows(NodeView node) => SharesHistory(node) || _processes.Contains(node.RunId);
 
-    /// <param name="views">The answers so far, without those that have another cluster id.</param>
-    /// <param name="isFinal">Whether no more answers will come.</param>
+    /// <param name="views">The servers' answers so far, without answers that have another cluster id.</param>
+    /// <param name="isFinal">Whether no more servers will answer.</param>
     public NodeView? Choose(IReadOnlyList<NodeView> views, bool isFinal)
     {
         var masters = views.Where(node => node is { IsMaster: true, IsSharded: false } && node.Info["write_lease"] != "lost").ToList();

@@ -4,12 +4,12 @@ using AkkaKv.Platform;
 namespace AkkaKv.Backup.Stores;
 
 /// <summary>An archive in a directory. Only the user may read its files.</summary>
-/// <param name="loop">The loop.</param>
-/// <param name="path">The directory, which is created with the first file.</param>
-/// <param name="syncs">False for an archive that need not survive a loss of power.</param>
+/// <param name="loop">The job's event loop.</param>
+/// <param name="path">The archive's directory, which is created with the first file.</param>
+/// <param name="syncs">Whether to fsync files; false for an archive that need not survive a power loss.</param>
 internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs = true) : IArchiveStore
 {
-    /// <summary>Ends the name of a file that is not whole yet.</summary>
+    /// <summary>The name suffix of a file that is still being written.</summary>
     public const string TemporarySuffix = ".tmp";
 
     private readonly IDisk _disk = loop.Machine.Disk;
@@ -122,7 +122,7 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
 
     private bool TryPublish(string temporary, string target)
     {
-        // Only a link refuses a taken name atomically. The rename is for file systems without links.
+        // Only a hard link refuses an existing name atomically. The rename is for file systems without hard links.
         var isNew = _disk.TryLink(temporary, target);
         if (!isNew && !_disk.FileExists(target))
         {
@@ -132,7 +132,7 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
 
         _disk.Delete(temporary);
 
-        // Sync even if the name was taken: an earlier attempt may have failed at this step.
+        // Sync the file's name even if it already existed: an earlier attempt may have failed at this fsync.
         SyncName(target);
         return isNew;
     }
@@ -224,7 +224,7 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
             }
             catch (IOException)
             {
-                // A later fsync would succeed without writing the pages.
+                // After a failed fsync the upload is lost, because a later fsync would succeed without writing the pages.
                 IsLost = true;
                 throw;
             }

@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Stores;
 /// <remarks>Each call is one attempt, fails with a <see cref="BackupException"/>, and may be repeated.</remarks>
 internal interface IArchiveStore
 {
-    /// <summary>The path or URL, for messages.</summary>
+    /// <summary>The archive's path or URL, for messages.</summary>
     string Location { get; }
 
     /// <summary>Lists the files and folders directly in a folder; "" is the top. A missing folder is empty.</summary>
@@ -18,17 +18,17 @@ internal interface IArchiveStore
     /// <summary>Begins a file of any size, whose name no other writer uses.</summary>
     IUpload BeginUpload(string name);
 
-    /// <summary>Returns null if the file is missing.</summary>
+    /// <summary>Opens a file for reading at an offset. Returns null if the file is missing.</summary>
     Task<IDownload?> OpenAsync(string name, long offset, CancellationToken stop);
 
-    /// <summary>Deletes those of the files that exist, in any order.</summary>
+    /// <summary>Deletes the named files in any order, and ignores missing ones.</summary>
     Task DeleteAsync(IReadOnlyList<string> names, CancellationToken stop);
 
     /// <summary>Deletes everything below a folder, in any order.</summary>
     Task DeleteFolderAsync(string folder, CancellationToken stop);
 }
 
-/// <summary>Names without their folder, in ordinal order.</summary>
+/// <summary>The names of the files and subfolders in a folder, without the folder's path, in ordinal order.</summary>
 internal sealed record FolderEntries(IReadOnlyList<string> Files, IReadOnlyList<string> Folders);
 
 /// <summary>A file that is written in parts, one call at a time.</summary>
@@ -37,14 +37,14 @@ internal interface IUpload
     /// <summary>Whether a failure has lost earlier parts, so that repeating the call cannot help.</summary>
     bool IsLost { get; }
 
-    /// <summary>The size that a part must have, unless it is the last. The first has the index 0.</summary>
+    /// <summary>The size that an upload part must have, unless it is the last part. The first part has index 0.</summary>
     int SizeOfPart(int index);
 
     Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop);
 
     Task CompleteAsync(ReadOnlyMemory<byte> lastPart, CancellationToken stop);
 
-    /// <summary>Frees the parts if it can. It never fails.</summary>
+    /// <summary>Aborts the upload and deletes its parts if possible. Never throws.</summary>
     Task AbortAsync();
 }
 
@@ -54,6 +54,6 @@ internal interface IDownload : IDisposable
     /// <summary>The size of the whole file.</summary>
     long Length { get; }
 
-    /// <summary>Returns 0 at the end of the file.</summary>
+    /// <summary>Reads the file's next bytes and returns their number; 0 at the end of the file.</summary>
     Task<int> ReadAsync(Memory<byte> buffer, CancellationToken stop);
 }

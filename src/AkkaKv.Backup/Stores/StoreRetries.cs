@@ -9,7 +9,7 @@ internal sealed class StoreRetries(JobEventLoop loop, bool isEndless)
 
     private int _failingCalls;
 
-    /// <summary>The number of failed attempts.</summary>
+    /// <summary>The number of failed calls to the archive's store.</summary>
     public long Errors { get; private set; }
 
     /// <summary>Whether to retry after access is denied. Credentials that have worked once may be renewed.</summary>

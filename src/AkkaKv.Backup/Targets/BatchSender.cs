@@ -26,7 +26,7 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
 
     private SlotSet Lost => _linksSlots && !claim.Lost.IsEmpty ? SlotSet.All : claim.Lost;
 
-    /// <summary>Returns the lost slots and forgets them.</summary>
+    /// <summary>Returns the slots that may have lost writes, and resets that set.</summary>
     public SlotSet TakeLost()
     {
         var lost = Lost;
@@ -34,7 +34,7 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
         return lost;
     }
 
-    /// <summary>Empties the batch when all of it is acknowledged.</summary>
+    /// <summary>Applies a batch of commands to the target, and empties the batch once all commands are acknowledged.</summary>
     public async Task ApplyAsync(CommandBatch batch, CancellationToken stop)
     {
         _linksSlots |= batch.LinksSlots;
@@ -118,7 +118,7 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
         }
     }
 
-    /// <summary>After a failed SELECT a transaction would go on in the wrong database, and a request that is too long ends the connection.</summary>
+    /// <summary>Checks a command against the target's limits: after a failed SELECT a transaction would continue in the wrong database, and an oversized request ends the connection.</summary>
     private static void CheckLimits(TargetShard shard, CommandBatch batch, int index)
     {
         if (batch[index].Database >= shard.Facts.Databases)

@@ -19,7 +19,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     private readonly TargetOwnership _claim;
     private readonly BatchSender _sender;
 
-    /// <summary>A batch outlives the call that has sent it, and that call's token.</summary>
+    /// <summary>Cancels running batches on disposal. A batch outlives the call that sent it, so that call's token cannot be used.</summary>
     private readonly CancellationTokenSource _disposed = new();
     private CommandBatch _filling = new();
     private CommandBatch _sent = new();
@@ -83,10 +83,10 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     /// <summary>Removes the keys that match a pattern, in all databases.</summary>
     public Task ClearMatchingAsync(byte[] glob, CancellationToken stop) => RemoveAsync(SlotSet.All, database: null, glob, stop);
 
-    /// <summary>The same in some slots, and in one database or all.</summary>
+    /// <summary>Removes the keys that match a pattern in the given slots, in one database or all.</summary>
     public Task ClearMatchingAsync(byte[] glob, SlotSet slots, int? database, CancellationToken stop) => RemoveAsync(slots, database, glob, stop);
 
-    /// <summary>A refusal is thrown at once, and the target stays usable.</summary>
+    /// <summary>Executes a command on every shard. A refusal is thrown at once, and the target stays usable.</summary>
     public async Task BroadcastAsync(OwnedArguments command, CancellationToken stop)
     {
         await DrainAsync(stop);
@@ -121,7 +121,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         }
     }
 
-    /// <summary>Sends nothing if there is nothing to change, so that data without indexes also fit a release without search.</summary>
+    /// <summary>Sets the target's search indexes. Sends nothing if nothing changes, so that data without indexes can also go to a release without search.</summary>
     public async Task SetIndexesAsync(IndexSet indexes, CancellationToken stop)
     {
         if (indexes.Count > 0 || (!_options.KeepsOtherIndexes && await HasIndexesAsync(stop)))
@@ -142,7 +142,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         return _sender.TakeLost();
     }
 
-    /// <summary>Sets <see cref="TargetMark.IsComplete"/>. Any loss resets it.</summary>
+    /// <summary>Sets <see cref="TargetMark.IsComplete"/>. Any data loss on the target resets the flag.</summary>
     public async Task SetCompleteAsync(bool isComplete, CancellationToken stop)
     {
         await DrainAsync(stop);
@@ -212,7 +212,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         await new KeyRemoval(_masters, _claim, _sender).RunAsync(slots, database, glob, mayFlush, stop);
     }
 
-    /// <summary>A release without search answers with an error.</summary>
+    /// <summary>Whether the target has search indexes. A release without search answers the query with an error.</summary>
     private async Task<bool> HasIndexesAsync(CancellationToken stop)
     {
         await DrainAsync(stop);

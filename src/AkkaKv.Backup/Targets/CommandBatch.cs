@@ -12,7 +12,7 @@ namespace AkkaKv.Backup.Targets;
 /// <summary>Encoded commands with their slots. They are assigned to shards only when they are sent, since slots may move until then.</summary>
 internal sealed class CommandBatch
 {
-    /// <summary>A master executes its share of a batch without interruption, which takes a few milliseconds at these limits.</summary>
+    /// <summary>The size at which a batch is full. A master executes its share of a batch without interruption, which takes a few milliseconds at this size.</summary>
     private const int FullBytes = 512 * 1024;
     private const int FullCount = 4096;
 
@@ -83,7 +83,7 @@ internal sealed class CommandBatch
 
     public void AddRemoval(int database, ReadOnlySpan<byte> key) => AddPart(database, BeginPart("UNLINK"u8, key));
 
-    /// <summary>A copy of a command.</summary>
+    /// <summary>Parses a copy of the batch's command at the given index.</summary>
     public Arguments Parse(int index)
     {
         byte[] bytes = [.. this[index].IsPair ? SetHeader : [], .. BytesOf(index)];
@@ -92,7 +92,7 @@ internal sealed class CommandBatch
         return parsed[0];
     }
 
-    /// <summary>Names a command and its first key, but no value.</summary>
+    /// <summary>Describes a command for messages by its name and first key, without any value.</summary>
     public string Describe(int index)
     {
         var command = Parse(index);
@@ -170,7 +170,7 @@ internal sealed class CommandBatch
         }
     }
 
-    /// <summary>One command for each slot. The writes to one key stay together, because the command may check them all before it applies the first.</summary>
+    /// <summary>Splits a multi-key command into one command per slot. The writes to one key stay together, because the command may check them all before it applies the first.</summary>
     private void AddBySlot(int database, in Arguments command, int width)
     {
         var keys = new List<(int Slot, int Position)>(_keys.Count);
@@ -253,7 +253,7 @@ internal sealed class CommandBatch
         return _bytes.WrittenCount;
     }
 
-    /// <summary>One command. A pair is only the key and value of a string, to be sent within an MSET.</summary>
+    /// <summary>One command of a batch. A pair entry holds only a string's key and value, to be sent within an MSET.</summary>
     public record struct Entry(int Database, Range Bytes, Range Slots, bool IsPair)
     {
         public bool IsApplied { get; set; }

@@ -72,7 +72,7 @@ internal sealed class CrossShardCommand
         }
     }
 
-    /// <summary>Reads the replies to <see cref="SendReads"/>, and adds commands of one slot each.</summary>
+    /// <summary>Reads the replies to <see cref="SendReads"/>, and adds the single-slot commands that replace the cross-shard command.</summary>
     public async Task ReplaceAsync(CommandBatch replacement, Action<TargetShard, string> onError, CancellationToken stop)
     {
         if (MovesElement)

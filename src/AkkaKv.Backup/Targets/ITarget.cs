@@ -12,10 +12,10 @@ internal interface ITarget
     /// <summary>Whether the caller should await <see cref="MakeRoomAsync"/> before it writes more.</summary>
     bool IsFull { get; }
 
-    /// <summary>Copies a write command that names keys, which may belong to any slots.</summary>
+    /// <summary>Buffers a copy of a write command, whose keys may belong to any slots.</summary>
     void Write(int database, in Arguments command);
 
-    /// <summary>Copies a string without an expiry. Such strings travel together, which is faster.</summary>
+    /// <summary>Buffers a string key without an expiry. Such strings are sent together, which is faster.</summary>
     void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
     /// <summary>

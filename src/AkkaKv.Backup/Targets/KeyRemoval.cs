@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>Removes a target's keys, but never its marks.</summary>
+/// <summary>Removes a target's keys, except the mark keys of a restore or copy.</summary>
 internal sealed class KeyRemoval(TargetMasters masters, TargetOwnership claim, BatchSender sender)
 {
     public async Task RunAsync(SlotSet slots, int? database, byte[]? glob, bool mayFlush, CancellationToken stop)
@@ -37,7 +37,7 @@ internal sealed class KeyRemoval(TargetMasters masters, TargetOwnership claim, B
         shard => database >= shard.Facts.Databases ? new() : new ShardTransaction().With(database ?? 0, database is null ? "FLUSHALL" : "FLUSHDB", "ASYNC"),
         stop);
 
-    /// <summary>Ends early if the connection is replaced, because a cursor is valid for one master and its slots.</summary>
+    /// <summary>Scans one shard's database and removes the selected keys. Ends early if the connection is replaced, because a cursor is valid only for one master and its slots.</summary>
     private async Task SweepAsync(TargetShard shard, int database, SlotSet slots, byte[]? glob, CancellationToken stop)
     {
         var batch = new CommandBatch();

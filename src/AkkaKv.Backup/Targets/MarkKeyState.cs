@@ -8,10 +8,10 @@ internal sealed class MarkKeyState(string key)
     /// <summary>The slots whose writes this mark tracks.</summary>
     public SlotSet Slots { get; set; } = SlotSet.None;
 
-    /// <summary>The last value that was acknowledged; null: none is expected.</summary>
+    /// <summary>The mark key's last acknowledged value; null: no value is expected.</summary>
     public string? Confirmed { get; set; }
 
-    /// <summary>The value of a transaction whose outcome is unknown, and what to call if it was applied.</summary>
+    /// <summary>The mark value set by a transaction whose outcome is unknown, and the callback to run if the transaction was applied.</summary>
     public (string Value, Action? OnApplied)? Pending { get; set; }
 
     /// <summary>Records the mark's final value, which no transaction in flight can change any more.</summary>

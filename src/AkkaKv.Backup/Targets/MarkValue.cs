@@ -7,15 +7,15 @@ namespace AkkaKv.Backup.Targets;
 /// The value of a mark: a key in database 0 of each shard that tells operators of an unfinished job, and tells the job which transaction the shard has applied
 /// last.
 /// </summary>
-/// <param name="Job">"restore" or "copy".</param>
-/// <param name="Description">The job's source in words.</param>
-/// <param name="Run">A random id of the process that writes.</param>
+/// <param name="Job">The kind of job that set the mark: "restore" or "copy".</param>
+/// <param name="Description">A description of the job's source, for operators.</param>
+/// <param name="Run">A random id of the process that writes the mark.</param>
 internal sealed record MarkValue(string Job, string Description, string Run)
 {
     public const string KeyPattern = "akkakv:*";
     private const string Separator = " | ";
 
-    /// <summary>Grows with each transaction of the run, so no value is written for two states.</summary>
+    /// <summary>A number that grows with each transaction of the run, so that no mark value stands for two states.</summary>
     public long Sequence { get; init; }
 
     /// <summary>The number of marks that the run has, so that a reader can detect a missing one.</summary>

@@ -11,10 +11,10 @@ internal sealed class ShardTransaction
 
     public ShardTransaction() => RequestWriter.Write(_requests, "MULTI");
 
-    /// <summary>The number of commands, which is also the index of the next.</summary>
+    /// <summary>The number of commands in the transaction, which is also the index of the next command.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Names the command with an index, for messages.</summary>
+    /// <summary>Describes the transaction's command at a given index, for error messages.</summary>
     public Func<int, string> Describe { get; init; } = _ => "a transaction";
 
     /// <summary>Called for each command that has failed inside EXEC. Null: such an error is thrown.</summary>

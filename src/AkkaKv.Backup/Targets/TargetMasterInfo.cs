@@ -17,7 +17,7 @@ internal sealed class TargetMasterInfo(InfoLines info, Dictionary<string, string
 
     public bool WasPromoted => info.Number("second_repl_offset") > 0;
 
-    /// <summary>Whether the process has ever expired or evicted anything.</summary>
+    /// <summary>Whether the master's process has ever expired or evicted any data.</summary>
     public bool HasDroppedData => DropCounters.Any(name => info.Number(name) > 0);
 
     public bool Imports => settings["import-mode"] == "yes";
@@ -32,7 +32,7 @@ internal sealed class TargetMasterInfo(InfoLines info, Dictionary<string, string
 
     public IEnumerable<int> UsedDatabases => Enumerable.Range(0, Databases).Where(database => KeysIn(database) > 0);
 
-    /// <summary>The number of keys, including marks.</summary>
+    /// <summary>The number of keys on the master, including mark keys.</summary>
     public long Keys => UsedDatabases.Sum(KeysIn);
 
     public static async Task<TargetMasterInfo> ReadAsync(ServerConnection connection, CancellationToken stop)

@@ -65,7 +65,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerAccess access, long
     /// <summary>Runs a step at all masters at once, and waits for all even if one fails.</summary>
     public Task EachAsync(Func<TargetShard, Task> step) => Task.WhenAll(Shards.Select(step));
 
-    /// <summary>Returns the values of all marks by key, and then refreshes the masters' facts.</summary>
+    /// <summary>Returns the values of all mark keys, and then refreshes each master's INFO and settings.</summary>
     public async Task<SortedDictionary<string, string>> SurveyAsync(CancellationToken stop)
     {
         var marks = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -102,7 +102,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerAccess access, long
         }
     }
 
-    /// <summary>Closes the connections. The next step opens new ones.</summary>
+    /// <summary>Closes the connections to the masters. The next step reconnects.</summary>
     public void Dispose()
     {
         foreach (var shard in Shards)

@@ -3,10 +3,10 @@ namespace AkkaKv.Backup.Targets;
 /// <summary>The options of a <see cref="ClusterTarget"/>.</summary>
 internal sealed record TargetOptions
 {
-    /// <summary>"restore" or "copy".</summary>
+    /// <summary>The kind of job that writes to the target: "restore" or "copy".</summary>
     public required string Job { get; init; }
 
-    /// <summary>The source in words, for an operator who finds a mark.</summary>
+    /// <summary>A description of the source, for an operator who finds a mark key on the target.</summary>
     public string Description { get; init; } = "";
 
     /// <summary>Whether to keep the target's search indexes that the source does not have.</summary>

@@ -16,7 +16,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     private readonly List<MarkKeyState> _marks = [];
     private readonly Dictionary<TargetShard, MarkKeyState> _markOf = [];
 
-    /// <summary>The runs whose marks this one has found at its start, and may replace.</summary>
+    /// <summary>The ids of earlier runs whose mark keys this run found at its start, and may replace.</summary>
     private HashSet<string>? _formerRuns;
 
     /// <summary>The masters at the last complete recovery.</summary>
@@ -33,13 +33,13 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     /// <summary>The position and key count of a suspended job. They are written into the marks unless data was lost.</summary>
     public (string Position, long Keys)? Suspension { get; set; }
 
-    /// <summary>The slots that may have lost data since this was reset.</summary>
+    /// <summary>The slots that may have lost data since the caller last reset this set.</summary>
     public SlotSet Lost { get; set; } = SlotSet.None;
 
     /// <summary>The marks of a suspended run whose data the caller may rely on. If they have changed at the start, everything is lost.</summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; set; }
 
-    /// <summary>Only an operator can tell a promoted target from one that has lost the shards with its marks.</summary>
+    /// <summary>The error for a target whose mark keys are gone. Only an operator can tell a promoted target from one that has lost the shards with its marks.</summary>
     public static BackupException MarksAreGone(string job) => new(
         BackupFailureKind.InUse,
         $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: "
@@ -83,7 +83,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }),
         stop);
 
-    /// <summary>Removes the marks of this run and of former ones.</summary>
+    /// <summary>Removes the mark keys of this run and of earlier runs.</summary>
     public Task RemoveMarksAsync(CancellationToken stop) => masters.RetryAsync(() => RemoveMarksExceptAsync([], stop), stop);
 
     private async Task RecoverAsync(CancellationToken stop)
@@ -121,7 +121,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
         await masters.EachAsync(shard => FenceAsync(shard, found, stop));
 
-        // These writes follow the keys that slot moves have imported, so each mark tracks its whole shard from here on.
+        // The mark writes come after the keys that slot moves have imported, so each mark tracks its whole shard from then on.
         await masters.EachAsync(
             shard => RunAsync(shard, KeepsImportMode ? new ShardTransaction().With(0, "CONFIG", "SET", "import-mode", "yes") : new(), stop));
         _marks.RemoveAll(mark => !_markOf.ContainsValue(mark));
@@ -175,7 +175,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>Why a shard may have lost data even if all marks are right.</summary>
+    /// <summary>Returns why a shard may have lost data even though all mark keys have the expected values, or null.</summary>
     private string? FindLossWithoutTrace(TargetShard shard)
     {
         if (_known is null || !KeepsImportMode)
@@ -214,7 +214,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         mark.Confirmed = null;
     }
 
-    /// <summary>The shard's own mark comes last, so that the connection goes on watching it.</summary>
+    /// <summary>Fences a shard by rewriting its mark keys. The shard's own mark comes last, so that the connection keeps watching it.</summary>
     private async Task FenceAsync(TargetShard shard, SortedDictionary<string, string> found, CancellationToken stop)
     {
         foreach (var mark in _marks.Where(mark => masters.OwnerOf(mark.Key) == shard).OrderBy(mark => mark == _markOf[shard]))
@@ -230,7 +230,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>A former run that is still busy would win every race for its mark. XX keeps a late duplicate from marking a finished target.</summary>
+    /// <summary>Interrupts an earlier run that is still writing, which would otherwise win every race for its mark. XX keeps a late duplicate from marking a finished target.</summary>
     private async Task<string> InterruptAsync(TargetShard shard, string key, CancellationToken stop)
     {
         var value = NextValue();
@@ -253,7 +253,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
             foreach (var (key, value) in surplus)
             {
-                // The condition makes a late duplicate harmless, but a former run may be changing its value all the time.
+                // DELIFEQ makes a late duplicate of the deletion harmless. An earlier run's mark needs DEL, because that run may keep changing the value.
                 await masters.OwnerOf(key).Connection.RequireAsync(MarkValue.Parse(value).Run == _identity.Run ? ["DELIFEQ", key, value] : ["DEL", key], stop);
             }
         }

@@ -1,17 +1,17 @@
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>The keys, users and marks that a target has.</summary>
-/// <param name="Keys">In all shards and databases, without marks.</param>
-/// <param name="Shards">The shards that have slots.</param>
+/// <param name="Keys">The number of keys in all shards and databases, without mark keys.</param>
+/// <param name="Shards">The number of shards that have slots.</param>
 /// <param name="Databases">The smallest number of databases of any master.</param>
-/// <param name="Mark">Null if no restore or copy is unfinished.</param>
+/// <param name="Mark">The mark of an unfinished restore or copy; null if there is none.</param>
 /// <param name="Users">The names of the users of any master, in Latin-1.</param>
 /// <param name="ProtectedUsers">Users whose change could lock out this tool or the replicas.</param>
 internal sealed record TargetState(long Keys, int Shards, int Databases, TargetMark? Mark, IReadOnlyList<string> Users, IReadOnlyList<string> ProtectedUsers);
 
 /// <summary>A restore or copy that is running or was interrupted.</summary>
-/// <param name="Job">"restore" or "copy".</param>
-/// <param name="Description">Its source in words.</param>
-/// <param name="SuspendedAt">The position at which it was suspended, if the target has lost nothing since.</param>
+/// <param name="Job">The kind of job: "restore" or "copy".</param>
+/// <param name="Description">A description of the job's source, for operators.</param>
+/// <param name="SuspendedAt">The position at which the job was suspended, if the target has lost no data since.</param>
 /// <param name="IsComplete">Whether the job has declared every shard fully loaded.</param>
 internal sealed record TargetMark(string Job, string Description, string? SuspendedAt, bool IsComplete = false);

@@ -16,7 +16,7 @@ internal static class MisplacedDataFiles
     private const string Unfinished = ".copying";
 
     /// <summary>Looks for misplaced data files, before the node loads its own. Its directory must be locked.</summary>
-    /// <exception cref="NodeStartException">They are meant for this node, and cannot be copied.</exception>
+    /// <exception cref="NodeStartException">The misplaced data files are meant for this node, but cannot be copied.</exception>
     public static void AdoptOrReport(IDisk disk, NodeSettings settings, ILogger log)
     {
         if (!settings.Has(RoleSet.Data))

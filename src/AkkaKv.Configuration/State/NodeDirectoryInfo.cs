@@ -11,7 +11,7 @@ namespace AkkaKv.Configuration.State;
 /// A directory below <c>data-dir</c> with the files of one process. An unnamed process is identified by its address, which may change, so the directory records
 /// the last one.
 /// </summary>
-/// <param name="Folder">Its name.</param>
+/// <param name="Folder">The directory's name.</param>
 /// <param name="Address">HOST-PORT of the unnamed process that used it last; null: it belongs to the process that is named like the directory.</param>
 internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
 {
@@ -30,7 +30,7 @@ internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The directory does not exist yet. Any other problem is reported when it is first written.
+            // The data directory does not exist yet. Any other problem is reported when the directory is first written.
             return [];
         }
     }
@@ -39,7 +39,7 @@ internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
     public static string PortOf(string address) => address[(address.LastIndexOf('-') + 1)..];
 
     /// <summary>Records the address of the process that now uses a directory.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">The address file cannot be written.</exception>
     public static void RecordAddress(IDisk disk, string directory, string address)
     {
         if (Of(disk, directory).Address != address)

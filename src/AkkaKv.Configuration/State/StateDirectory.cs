@@ -12,7 +12,7 @@ internal sealed class StateDirectory : IDisposable
 {
     private const string LockName = "lock";
 
-    /// <summary>Locked while an unnamed process chooses its directory, so that two that start together do not choose the same one.</summary>
+    /// <summary>The name of the file that is locked while an unnamed process chooses its directory, so that two processes that start together choose different directories.</summary>
     private const string ChoosingName = ".choosing";
 
     /// <summary>How long to wait for a lock: another process may hold it briefly just to check whether the directory is in use.</summary>
@@ -113,7 +113,7 @@ internal sealed class StateDirectory : IDisposable
         }
     }
 
-    /// <summary>The last process may have ended between a rename and its fsync. This one must not act on a file that a power loss could revert.</summary>
+    /// <summary>Fsyncs the state directory. The previous process may have ended between a rename and its fsync, and this process must not act on a file that a power loss could revert.</summary>
     private static StateDirectory Synced(IDisk disk, NodeSettings settings, IDiskFile? held)
     {
         try
@@ -185,7 +185,7 @@ internal sealed class StateDirectory : IDisposable
             }
             catch (IOException e) when (IsHeld(e) && machine.Clock.MonotonicMs < until)
             {
-                // Retry.
+                // Another process holds the lock; try again.
             }
         }
     }

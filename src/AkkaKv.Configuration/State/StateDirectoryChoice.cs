@@ -11,7 +11,7 @@ namespace AkkaKv.Configuration.State;
 /// data would replace the files.
 /// </remarks>
 /// <param name="Folder">The directory's name.</param>
-/// <param name="Before">The address of the process that used it last, if that was another one.</param>
+/// <param name="Before">The address of the process that last used the directory, if that address was different.</param>
 internal sealed record StateDirectoryChoice(string Folder, string? Before = null)
 {
     /// <summary>Whether the directory was last used with another port. That process may be about to start, too.</summary>

@@ -22,7 +22,7 @@ internal static class StateFiles
             found.Add(settings.Get(Setting.AppendDirName));
         }
 
-        // A Redis before 7 has its append-only file here.
+        // Redis before version 7 keeps its append-only file directly in the data directory.
         if (disk.FileExists(Path.Combine(directory, settings.Get(Setting.AppendFileName))))
         {
             found.Add(settings.Get(Setting.AppendFileName));

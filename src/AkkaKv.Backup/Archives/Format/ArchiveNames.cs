@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaKv.Backup.Archives.Format;
 
-/// <summary>The names in an archive. A backup is a folder at its top: the follower's, or that of one "backup create".</summary>
+/// <summary>The file and folder names in an archive. Each backup is a top-level folder: one for "backup follow", and one for each "backup create".</summary>
 internal static partial class ArchiveNames
 {
     public const string Follower = "follow";
@@ -24,7 +24,7 @@ internal static partial class ArchiveNames
     public static string Single(DateTimeOffset start, string writer) =>
         $"backup-{start.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{writer}";
 
-    /// <summary>When a single backup began; null for any other name.</summary>
+    /// <summary>Parses the start time from a single backup's folder name; null for any other name.</summary>
     public static long? StartOf(string backup) =>
         DateTimeOffset.TryParseExact(
             SingleName().Match(backup).Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var start)
@@ -33,7 +33,7 @@ internal static partial class ArchiveNames
 
     public static string Root(string backup, string prefix, long sequence) => $"{backup}/{prefix}{sequence:D12}.json";
 
-    /// <summary>The number of a manifest or spare; null for any other file.</summary>
+    /// <summary>Parses the sequence number from the name of a manifest or spare manifest; null for any other file.</summary>
     public static long? SequenceOf(string file, string prefix) =>
         file.Length == prefix.Length + 17 && file.StartsWith(prefix, StringComparison.Ordinal) && file.EndsWith(".json", StringComparison.Ordinal)
         && long.TryParse(file.AsSpan(prefix.Length, 12), NumberStyles.None, CultureInfo.InvariantCulture, out var sequence)
@@ -43,7 +43,7 @@ internal static partial class ArchiveNames
     /// <summary>The prefix of the name of a segment, page or chain. No such name is ever used twice.</summary>
     public static string Serial(int run, long number) => $"{run:D6}-{number:D10}";
 
-    /// <summary>The run that wrote a segment, page or chain; null for any other name.</summary>
+    /// <summary>Parses the writer's run number from the name of a segment, page or chain; null for any other name.</summary>
     public static int? RunOf(string name) => SerialStart().Match(name) is { Success: true } match ? (int)Number(match, "run") : null;
 
     public static string Index(string backup) => $"{backup}/index";

@@ -10,10 +10,10 @@ internal sealed record ListKind<T>(int PageItems, Func<T, (long Min, long Max)> 
             && list.Items.All(IsValidItem);
 }
 
-/// <summary>The lists of a manifest.</summary>
+/// <summary>The types of paged lists in a backup manifest.</summary>
 internal static class ListKinds
 {
-    /// <summary>Sums of offsets and sizes up to this cannot overflow.</summary>
+    /// <summary>The largest valid offset or size, chosen so that their sums cannot overflow.</summary>
     private const long OffsetMax = 1L << 60;
 
     public static ListKind<RestorePoint> Points { get; } = new(

@@ -4,11 +4,11 @@ namespace AkkaKv.Backup.Archives.Format;
 /// The root of one backup, from which all of its files are reached. These records are the JSON of docs/archive-format.md: renaming a property changes the
 /// format.
 /// </summary>
-/// <param name="Sequence">The number in the file's name. The manifest with the highest one is current.</param>
-/// <param name="Run">Counts the starts of the follower.</param>
-/// <param name="Writer">Random for each run, so that two writers never write the same bytes.</param>
-/// <param name="ClusterId">Empty if the source has none.</param>
-/// <param name="Points">By time, which strictly ascends.</param>
+/// <param name="Sequence">The sequence number in the manifest's file name. The manifest with the highest number is current.</param>
+/// <param name="Run">The run number, which grows with each start of the continuous backup.</param>
+/// <param name="Writer">A random id for each backup run, so that two writers never write identical manifests.</param>
+/// <param name="ClusterId">The source's cluster id; empty if the source has none.</param>
+/// <param name="Points">The restore points, in strictly ascending order of time.</param>
 /// <param name="Periods">The time ranges in which restore points follow each other without a gap.</param>
 /// <param name="Chains">The chains that may still grow.</param>
 /// <param name="EndedChains">The chains that have ended, in the order in which they did.</param>
@@ -24,10 +24,10 @@ internal sealed record Manifest(
 /// <summary>A list whose older items are in files of their own, so that it stays small at any length. Each page is again such a list.</summary>
 internal sealed record PagedList<T>(PageLink[] Pages, T[] Items);
 
-/// <summary>A page, its height above the items, and the smallest and largest key below it.</summary>
+/// <summary>A link to a page of a paged list, with the page's height above the items and the smallest and largest key below it.</summary>
 internal sealed record PageLink(StoredFile File, int Level, long Min, long Max);
 
-/// <summary>A file in the folder of its chain or list.</summary>
+/// <summary>The name, size and checksum of an archive file in the folder of its chain or paged list.</summary>
 internal sealed record StoredFile(string Name, long Bytes, string Sha256);
 
 /// <summary>The part of a log that begins at a replication offset.</summary>
@@ -38,7 +38,7 @@ internal sealed record LogSegment(long Offset, StoredFile File)
     public long End() => Offset + File.Bytes;
 }
 
-/// <summary>The first and the last of a series of points, and the number of shards in the last.</summary>
+/// <summary>The first and last time of a gapless series of restore points, and the number of shards at the last point.</summary>
 internal sealed record RestorePeriod(long FromMs, long ToMs, int Shards)
 {
     public const long GapMaxMs = 2_000;

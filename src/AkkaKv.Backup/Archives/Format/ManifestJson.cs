@@ -53,7 +53,7 @@ internal static class ManifestJson
 
     private static byte[] Header(ReadOnlySpan<byte> rest) => Encoding.ASCII.GetBytes($"{{\"sha256\":\"{Hash(rest)}\",");
 
-    /// <summary>The format has no nulls, but the serializer would accept them in arrays.</summary>
+    /// <summary>Refuses JSON nulls: the archive format has none, but the serializer would accept them in arrays.</summary>
     private static void RefuseNulls(ReadOnlySpan<byte> json)
     {
         for (var reader = new Utf8JsonReader(json); reader.Read();)

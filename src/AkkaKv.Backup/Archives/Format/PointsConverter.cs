@@ -8,7 +8,7 @@ namespace AkkaKv.Backup.Archives.Format;
 /// </summary>
 internal sealed record PointGroup(string[] Chains, string[] Slots, string[] Users, List<long[]> Rows);
 
-/// <summary>Stores points as <see cref="PointGroup"/>s.</summary>
+/// <summary>Converts restore points to and from JSON, as <see cref="PointGroup"/>s.</summary>
 internal sealed class PointsConverter : JsonConverter<RestorePoint[]>
 {
     private const int FirstOffset = 2;

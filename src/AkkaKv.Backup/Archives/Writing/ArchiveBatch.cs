@@ -14,7 +14,7 @@ internal sealed class ArchiveBatch
     /// <summary>The approximate memory that the batch uses.</summary>
     public long Bytes { get; set; }
 
-    /// <summary>Whether a caller of FlushAsync waits for it.</summary>
+    /// <summary>Whether a caller of FlushAsync is waiting for this batch to be stored.</summary>
     public bool IsAwaited { get; set; }
 
     public bool IsStored { get; set; }

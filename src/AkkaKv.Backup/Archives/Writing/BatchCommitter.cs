@@ -24,14 +24,14 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
 
     public RestorePoint? LastStored { get; private set; } = backup.Manifest.NewestPoint();
 
-    /// <summary>Deletes the uncommitted files of the follower's earlier runs, which can no longer commit them.</summary>
+    /// <summary>Deletes the uncommitted files of the continuous backup's earlier runs, which can no longer commit them.</summary>
     public void Sweep()
     {
         var manifest = _manifest;
         Clean(async () => await DeleteAsync(await UnusedArchiveFiles.FindAsync(files, backup.Name, manifest, manifest.Run - 1, stop)));
     }
 
-    /// <summary>Queues a deletion. Its failure does not fail the backup.</summary>
+    /// <summary>Queues a deletion of archive files. A failed deletion does not fail the backup.</summary>
     public void Clean(Func<Task> delete) => _cleaning = CleanAsync(_cleaning, delete);
 
     public async Task WaitForCleaningAsync(long timeoutMs, CancellationToken waiting)

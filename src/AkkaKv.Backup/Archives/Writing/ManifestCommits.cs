@@ -10,7 +10,7 @@ internal static class ManifestCommits
 {
     private const int TakeoverAttempts = 5;
 
-    /// <summary>Begins a run, and returns its backup with the manifest on which it builds.</summary>
+    /// <summary>Begins a backup run, and returns the backup's folder with the manifest on which the run builds.</summary>
     public static async Task<BackupFolder> BeginAsync(ArchiveFiles files, ArchiveOptions options, CancellationToken stop)
     {
         foreach (var other in await BackupFolder.LoadAllAsync(files, stop))
@@ -29,7 +29,7 @@ internal static class ManifestCommits
         return new BackupFolder(files, name) { Manifest = Manifest.Empty with { Run = 1, Writer = writer, ClusterId = options.ClusterId } };
     }
 
-    /// <summary>Makes a manifest the newest one, and deletes the older ones. Returns false if the backup is no longer ours.</summary>
+    /// <summary>Makes a manifest the newest one, and deletes the older ones. Returns false if another writer has taken over the backup.</summary>
     public static async Task<bool> TryCommitAsync(ArchiveFiles files, BackupFolder backup, Manifest manifest, bool writesSpare, CancellationToken stop)
     {
         var name = ArchiveNames.Root(backup.Name, ArchiveNames.ManifestPrefix, manifest.Sequence);

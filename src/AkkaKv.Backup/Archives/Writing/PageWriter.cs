@@ -7,7 +7,7 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
 {
     private const int LinksPerPage = 16;
 
-    /// <summary>The newest items stay in the manifest, where they can still be replaced.</summary>
+    /// <summary>How many of a paged list's newest items stay in the manifest, where they can still be replaced.</summary>
     private const int KeptItems = 2;
 
     private long _lastNumber;
@@ -43,7 +43,7 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
         return new PagedList<T>(pages, items[paged..]);
     }
 
-    /// <summary>Shrinks a list that will not grow any more to one link.</summary>
+    /// <summary>Shrinks a paged list that will not grow any more to a single page link.</summary>
     public async Task<PagedList<T>> CloseAsync<T>(string folder, ListKind<T> kind, PagedList<T> list) =>
         list.Pages.Length + list.Items.Length <= KeptItems ? list : new PagedList<T>([await WritePageAsync(folder, kind, list)], []);
 

@@ -28,7 +28,7 @@ internal sealed class PooledBytes
 
     public void Clear() => Length = 0;
 
-    /// <summary>Empties it and gives the memory back. Nothing may still read it.</summary>
+    /// <summary>Empties the buffer and returns its memory to the pool. No reader may still be using the bytes.</summary>
     public void Release()
     {
         ArrayPool<byte>.Shared.Return(_array);
