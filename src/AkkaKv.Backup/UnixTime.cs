@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Backup;
 
-/// <summary>Times in messages, in a form that <c>--at</c> accepts.</summary>
+/// <summary>Formats Unix times for messages, in a form that <c>--at</c> accepts.</summary>
 internal static class UnixTime
 {
     public static string Format(long unixMs) =>

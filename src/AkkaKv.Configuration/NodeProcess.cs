@@ -83,7 +83,7 @@ internal sealed class NodeProcess : INodeListener
         _shell.OnExited(ProcessExit.WrongConfiguration);
     }
 
-    /// <summary>Returns false if the configuration must be read again, because the files that belong to it have changed.</summary>
+    /// <summary>Starts the node. Returns false if the configuration must be read again, because the files that belong to it have changed.</summary>
     private bool TryStart(NodeRun life, LoadedConfiguration configuration)
     {
         NodeSettings settings = life.Settings;

@@ -34,10 +34,10 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
     private EmbeddedNode Node => Volatile.Read(ref _node) ?? throw new InvalidOperationException("The node has not started yet.");
 
     /// <summary>Starts a node; completes when it serves clients, with its data loaded.</summary>
-    /// <param name="options">The options; null: the defaults of <see cref="AkkaKvOptions"/>.</param>
-    /// <param name="loggerFactory">Where its log goes, in categories that begin with <c>AkkaKv</c>; null: nowhere.</param>
-    /// <param name="cancellationToken">Cancels the start.</param>
-    /// <exception cref="AkkaKvException">It cannot run with these options.</exception>
+    /// <param name="options">The node's options; null: the defaults of <see cref="AkkaKvOptions"/>.</param>
+    /// <param name="loggerFactory">Receives the node's log, in categories that begin with <c>AkkaKv</c>; null: no logging.</param>
+    /// <param name="cancellationToken">Cancels the node's start.</param>
+    /// <exception cref="AkkaKvException">The node cannot run with the given options.</exception>
     public static async Task<AkkaKvServer> StartAsync(
         AkkaKvOptions? options = null, ILoggerFactory? loggerFactory = null, CancellationToken cancellationToken = default)
     {

@@ -22,7 +22,7 @@ public sealed class AkkaKvTopology : IAsyncDisposable
     private AkkaKvTopology(IReadOnlyList<AkkaKvServer> dataNodes, AkkaKvServer sentinel, AkkaKvServer router) =>
         (DataNodes, _sentinel, _router) = (dataNodes, sentinel, router);
 
-    /// <summary>The router's connection string. Its clients keep their connections when the master changes; their requests wait for the next one.</summary>
+    /// <summary>The router's connection string. The router's clients keep their connections when the master changes; their requests wait for the new master.</summary>
     public string ConnectionString => _router.ConnectionString;
 
     /// <summary>The sentinel's connection string, for clients that ask it for the master and connect there.</summary>
@@ -34,8 +34,8 @@ public sealed class AkkaKvTopology : IAsyncDisposable
     /// <summary>Starts a topology; completes when the replicas have their master's data and one could be promoted.</summary>
     /// <param name="replicas">How many replicas the master has, at least 1.</param>
     /// <param name="loggerFactory">Receives the logs of all nodes; null: no logging.</param>
-    /// <param name="cancellationToken">Cancels the start.</param>
-    /// <exception cref="TimeoutException">It was not ready within 30 seconds.</exception>
+    /// <param name="cancellationToken">Cancels the topology's start.</param>
+    /// <exception cref="TimeoutException">The topology was not ready within 30 seconds.</exception>
     public static async Task<AkkaKvTopology> StartAsync(int replicas = 2, ILoggerFactory? loggerFactory = null, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(replicas, 1);

@@ -27,17 +27,17 @@ internal sealed class EmbeddedNode
         _ended = WatchAsync();
     }
 
-    /// <summary>Where clients connect to.</summary>
+    /// <summary>The address and port that clients connect to.</summary>
     public IPEndPoint EndPoint { get; }
 
-    /// <summary>Its settings.</summary>
+    /// <summary>The embedded node's settings.</summary>
     public NodeSettings Settings => _files.Configuration.Settings!;
 
     /// <summary>Whether the node has stopped, for any reason, and its resources are released.</summary>
     public bool HasStopped => _ended.IsCompleted;
 
     /// <summary>Starts a node.</summary>
-    /// <exception cref="AkkaKvException">It cannot run with these options.</exception>
+    /// <exception cref="AkkaKvException">The node cannot run with the given options.</exception>
     /// <exception cref="OperationCanceledException">The start was cancelled, and all resources are released.</exception>
     public static Task<EmbeddedNode> StartAsync(AkkaKvOptions options, ILoggerFactory loggers, CancellationToken cancellationToken) =>
         // With a TLS port, port 0 means that there is no plain port.

@@ -24,11 +24,11 @@ internal sealed class NodeFiles : IDisposable
     public LoadedConfiguration Configuration { get; }
 
     /// <summary>Loads the options and locks the directory.</summary>
-    /// <param name="options">The options.</param>
+    /// <param name="options">The embedded node's options.</param>
     /// <param name="port">The port, which replaces a 0 in the options.</param>
     /// <param name="log">Receives warnings about the configuration.</param>
-    /// <exception cref="AkkaKvException">The options are wrong.</exception>
-    /// <exception cref="NodeStartException">The directory cannot be used.</exception>
+    /// <exception cref="AkkaKvException">The node's options are invalid.</exception>
+    /// <exception cref="NodeStartException">The node's directory cannot be used.</exception>
     public static NodeFiles Open(AkkaKvOptions options, int port, ILogger log)
     {
         if (options is { AppendOnly: true, DataDirectory: null })
@@ -99,7 +99,7 @@ internal sealed class NodeFiles : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The system's temporary directory is cleaned by the system.
+            // A temporary directory that cannot be deleted is left for the operating system to clean up.
         }
     }
 

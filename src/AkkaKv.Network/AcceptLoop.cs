@@ -5,7 +5,7 @@ namespace AkkaKv.Network;
 /// <summary>Accepts connections on a listening socket, and passes each to a callback.</summary>
 internal static class AcceptLoop
 {
-    /// <summary>Runs until the listener is closed.</summary>
+    /// <summary>Accepts connections until the listening socket is closed.</summary>
     public static async Task RunAsync(Socket listener, Action<Socket> accepted)
     {
         while (true)
@@ -25,7 +25,7 @@ internal static class AcceptLoop
             }
             catch (SocketException)
             {
-                // A client that gave up while it was being accepted, or no file descriptors left: the next one may fare better.
+                // A client disconnected while being accepted, or no file descriptors are left. The next accept may succeed.
                 await Task.Delay(10).ConfigureAwait(false);
                 continue;
             }

@@ -10,8 +10,8 @@ public static class Addresses
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Whether two names or addresses lead to the same host: they have an address in common.</summary>
-    /// <param name="a">One of them.</param>
-    /// <param name="b">The other one.</param>
+    /// <param name="a">The first host name or address.</param>
+    /// <param name="b">The second host name or address.</param>
     /// <param name="patience">
     /// How long to retry a name that does not resolve, after which the result is false. Name servers fail briefly, especially while containers start.
     /// </param>
@@ -31,7 +31,7 @@ public static class Addresses
             }
             catch (ArgumentException)
             {
-                // No name server can resolve it, such as a name that is too long, or 0.0.0.0.
+                // No name server can ever resolve this host, for example a name that is too long, or 0.0.0.0.
                 return false;
             }
             catch (SocketException)

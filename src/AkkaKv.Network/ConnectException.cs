@@ -4,7 +4,7 @@ namespace AkkaKv.Network;
 
 /// <summary>A connection attempt has failed; the message names the host and the cause.</summary>
 /// <param name="code">The socket error code.</param>
-/// <param name="message">The cause, as a sentence without a full stop.</param>
+/// <param name="message">Why the connection attempt failed, as a sentence without a full stop.</param>
 public sealed class ConnectException(SocketError code, string message) : SocketException((int)code)
 {
     /// <inheritdoc/>

@@ -5,8 +5,8 @@ namespace AkkaKv.Network;
 
 /// <summary>Where and how <see cref="INetwork.Connect"/> connects.</summary>
 /// <param name="Host">A name or an address; all addresses of a name are tried.</param>
-/// <param name="Port">The port.</param>
-/// <param name="Tls">The certificates; null: without TLS.</param>
+/// <param name="Port">The TCP port to connect to.</param>
+/// <param name="Tls">The TLS certificates for the connection; null: no TLS.</param>
 public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = null)
 {
     /// <summary>The address to connect from, if this machine has it; null: the system chooses.</summary>

@@ -5,13 +5,13 @@ namespace AkkaKv.Network;
 /// <summary>The outcome of <see cref="INetwork.Connect"/>: a socket or an error.</summary>
 public sealed class ConnectResult
 {
-    /// <summary>A success.</summary>
+    /// <summary>Creates the result of a successful connection attempt.</summary>
     public ConnectResult(ConnectedSocket socket) => Socket = socket;
 
-    /// <summary>A failure.</summary>
+    /// <summary>Creates the result of a failed connection attempt.</summary>
     public ConnectResult(Exception error) => Error = error;
 
-    /// <summary>Whether there is a connection.</summary>
+    /// <summary>Whether the connection attempt succeeded.</summary>
     [MemberNotNullWhen(true, nameof(Socket))]
     [MemberNotNullWhen(false, nameof(Error))]
     public bool IsConnected => Socket is not null;

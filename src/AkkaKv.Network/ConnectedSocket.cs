@@ -16,24 +16,22 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>The peer's address.</summary>
     public abstract IPEndPoint RemoteEndPoint { get; }
 
-    /// <summary>Our address.</summary>
+    /// <summary>The socket's local address.</summary>
     public abstract IPEndPoint LocalEndPoint { get; }
 
-    /// <summary>Whether it is a Unix socket, which has no addresses.</summary>
+    /// <summary>Whether the socket is a Unix socket, which has no addresses.</summary>
     public abstract bool IsUnix { get; }
 
-    /// <summary>Whether it uses TLS.</summary>
+    /// <summary>Whether the socket uses TLS.</summary>
     public abstract bool IsEncrypted { get; }
 
-    /// <summary>
-    /// Which of the <see cref="INetwork.SocketThreads"/> is to serve it, if the system allows a choice; null: any. To be set before a connection takes it over.
-    /// </summary>
+    /// <summary>Which of the <see cref="INetwork.SocketThreads"/> should serve the socket, if the system allows a choice; null: any. Set it before a connection takes over the socket.</summary>
     public int? PreferredThread { get; set; }
 
     /// <summary>The system's descriptor or handle, for display only.</summary>
     internal abstract long Number { get; }
 
-    /// <summary>Whether bytes have arrived that were not received yet.</summary>
+    /// <summary>Whether the socket has input that has arrived but was not read yet.</summary>
     internal abstract bool HasInput { get; }
 
     /// <summary>Whether the system holds output that the peer has not acknowledged; false if the system does not report that.</summary>
@@ -42,7 +40,7 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>The workers on which a busy connection continues after it has yielded its thread.</summary>
     internal abstract IWorkers Workers { get; }
 
-    /// <summary>Has the system probe a peer that has been silent for this many seconds; 0: never.</summary>
+    /// <summary>Enables TCP keepalive probes after this many seconds of silence from the peer; 0: never.</summary>
     public abstract void SetKeepalive(int seconds);
 
     /// <summary>Sends a short reply without waiting, and closes. With TLS it only closes, because there was no handshake yet.</summary>
@@ -61,7 +59,7 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>Holds back further output, so that it arrives together with the end of the stream.</summary>
     internal abstract void HoldOutputUntilClosed();
 
-    /// <summary>Ends both directions; the peer still receives what was sent.</summary>
+    /// <summary>Shuts down both directions of the socket; the peer still receives the data already sent.</summary>
     internal abstract void Shutdown();
 
     /// <summary>Releases the socket. May be called more than once.</summary>

@@ -19,7 +19,7 @@ internal struct ConnectionBufferUsage(TrafficCounters counters)
     /// <summary>Memory of the output that is queued behind the current send.</summary>
     public long Queued;
 
-    /// <summary>Reports the current total to the counters.</summary>
+    /// <summary>Reports the connection's current buffer memory to the node's counters.</summary>
     public void Report()
     {
         var held = _hasEnded ? 0 : Input + Sending + Queued;

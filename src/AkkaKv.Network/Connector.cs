@@ -22,10 +22,10 @@ public static class Connector
     public static bool IsFailure(Exception e) => e is SocketException or OperationCanceledException or IOException or AuthenticationException;
 
     /// <summary>Connects to a host name or address; all addresses of a name are tried.</summary>
-    /// <param name="host">The name or address.</param>
-    /// <param name="port">The port.</param>
+    /// <param name="host">The host name or address to connect to.</param>
+    /// <param name="port">The TCP port to connect to.</param>
     /// <param name="tls">The TLS certificates; null: without TLS.</param>
-    /// <param name="source">The address of this machine to connect from, if it has it; null: the system's choice.</param>
+    /// <param name="source">The local address to connect from, if this machine has that address; null: the system chooses.</param>
     /// <exception cref="ConnectException">The name cannot be looked up, or no address of it answers in time.</exception>
     /// <exception cref="AuthenticationException">The host is not trusted.</exception>
     /// <exception cref="IOException">The host broke the handshake off.</exception>
@@ -35,7 +35,7 @@ public static class Connector
         return await SecureAsync(socket, host, port, tls, HandshakeTimeout).ConfigureAwait(false);
     }
 
-    /// <summary>With the caller's limit, which holds for lookup and connecting together, and again for the handshake.</summary>
+    /// <summary>Connects with the caller's timeout, which applies to lookup and connecting together, and again to the TLS handshake.</summary>
     internal static async Task<SystemSocket> ConnectAsync(string host, int port, TlsContext? tls, IPAddress? source, TimeSpan timeout)
     {
         using var deadline = new CancellationTokenSource(timeout);
@@ -59,7 +59,7 @@ public static class Connector
         }
     }
 
-    /// <summary>The first of the addresses that answers.</summary>
+    /// <summary>Connects to the first of a host's addresses that answers.</summary>
     internal static async Task<Socket> ConnectToAnyAsync(
         IPAddress[] addresses, int port, CancellationToken deadline, IPAddress? source = null, bool isUnwatched = false)
     {
@@ -124,7 +124,7 @@ public static class Connector
         }
     }
 
-    /// <summary>The attempt that ends first; null if none does before the next address is to be tried.</summary>
+    /// <summary>Returns the connection attempt that ends first; null if none ends before the next address is due to be tried.</summary>
     private static async Task<Task<Socket>?> FirstOfAsync(List<Task<Socket>> attempts)
     {
         var first = Task.WhenAny(attempts);
@@ -214,7 +214,7 @@ public static class Connector
         _ = attempt.Task.Exception;
     }
 
-    /// <summary>After a blocking call .NET does not watch the socket, so our own threads can. Disposing of the socket ends the call.</summary>
+    /// <summary>Connects by a blocking call, after which .NET does not watch the socket, so our own threads can. Disposing the socket ends the call.</summary>
     private static Task ConnectOnThreadAsync(Socket socket, IPEndPoint endPoint)
     {
         var done = new TaskCompletionSource();
@@ -233,7 +233,7 @@ public static class Connector
         return done.Task;
     }
 
-    /// <summary>As in Redis, a link from another address is better than none.</summary>
+    /// <summary>Binds the socket to the source address if possible. As in Redis, a link from another address is better than none.</summary>
     private static void TryBind(Socket socket, IPAddress source)
     {
         try
@@ -242,7 +242,7 @@ public static class Connector
         }
         catch (SocketException)
         {
-            // This machine does not have the address, or not now.
+            // This machine does not currently have the source address.
         }
     }
 

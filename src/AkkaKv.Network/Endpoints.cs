@@ -6,8 +6,8 @@ namespace AkkaKv.Network;
 /// <summary>Resolves a configured host to addresses that sockets can bind.</summary>
 public static class Endpoints
 {
-    /// <summary>An address literal, <c>*</c> for all, or a name of this machine with all its addresses.</summary>
-    /// <exception cref="SocketException">The name is not known.</exception>
+    /// <summary>Resolves a host to bind: an address literal, <c>*</c> for all addresses, or a name of this machine with all its addresses.</summary>
+    /// <exception cref="SocketException">The host name cannot be resolved.</exception>
     public static IReadOnlyList<IPEndPoint> Resolve(string host, int port)
     {
         if (host == "*")

@@ -8,10 +8,10 @@ internal static partial class FileGroup
 {
     private const uint Unchanged = uint.MaxValue;
 
-    /// <summary>getgrnam returns static memory, and a process may host several nodes.</summary>
+    /// <summary>Serializes group lookups, because getgrnam returns static memory and a process may host several nodes.</summary>
     private static readonly Lock Lookup = new();
 
-    /// <summary>Takes a name or a number, as chgrp does: a container often has no name for a group of its host.</summary>
+    /// <summary>Sets a file's group by name or number, as chgrp does: a container often has no name for a group of its host.</summary>
     /// <exception cref="IOException">There is no such group, or this user may not give files to it.</exception>
     public static void Set(string path, string group)
     {

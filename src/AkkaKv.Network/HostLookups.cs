@@ -7,8 +7,8 @@ namespace AkkaKv.Network;
 /// Resolves host names. An unresponsive name server takes seconds, and the caller often gives up earlier. The lookup then continues, is shared by all callers
 /// for that name, and its result is cached briefly for a retry.
 /// </summary>
-/// <param name="resolve">Asks the system.</param>
-/// <param name="time">The clock.</param>
+/// <param name="resolve">Resolves a host name through the operating system.</param>
+/// <param name="time">The clock that times lookups and cached results.</param>
 internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeProvider time)
 {
     /// <summary>The longest wait for a lookup: the system asks each name server for five seconds, and then once more.</summary>

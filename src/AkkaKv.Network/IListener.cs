@@ -8,6 +8,6 @@ public interface IListener : IDisposable
     /// <summary>The addresses with their real ports, the plain port first. A Unix socket has none.</summary>
     IReadOnlyList<IPEndPoint> EndPoints { get; }
 
-    /// <summary>Begins to accept.</summary>
+    /// <summary>Starts accepting connections.</summary>
     void Start();
 }

@@ -29,23 +29,23 @@ public interface INetwork
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="tls">The certificates of the TLS port.</param>
     /// <param name="accepted">Receives each accepted socket, after <see cref="IListener.Start"/>.</param>
-    /// <exception cref="PortException">A port cannot be opened; then none is.</exception>
+    /// <exception cref="PortException">A port cannot be opened; all ports then stay closed.</exception>
     IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted);
 
     /// <summary>Opens a Unix socket.</summary>
-    /// <param name="path">Its file.</param>
-    /// <param name="permissions">The file's permissions; none: those of any new file.</param>
-    /// <param name="group">The file's group, by name or number; empty: that of any new file.</param>
+    /// <param name="path">The path of the Unix socket's file.</param>
+    /// <param name="permissions">The socket file's permissions; none: the default for a new file.</param>
+    /// <param name="group">The socket file's group, by name or number; empty: the default for a new file.</param>
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="accepted">Receives each accepted socket, after <see cref="IListener.Start"/>.</param>
     /// <exception cref="UnixSocketException">The file cannot be created, or another program listens there.</exception>
     IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted);
 
     /// <summary>Finds out whether two names or addresses have an address in common.</summary>
-    /// <param name="a">One host.</param>
-    /// <param name="b">The other host.</param>
+    /// <param name="a">The first host name or address.</param>
+    /// <param name="b">The second host name or address.</param>
     /// <param name="retryFor">How long a failed lookup is repeated before the answer is no.</param>
-    /// <param name="done">Receives the answer.</param>
+    /// <param name="done">Receives whether the two hosts have an address in common.</param>
     void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done);
 
     /// <summary>Finds out whether a name or address leads only to this machine. The answer is no if the lookup fails.</summary>
@@ -57,9 +57,7 @@ public interface INetwork
     /// </summary>
     bool TryAtEndOfRound(Action action);
 
-    /// <summary>
-    /// Looks hosts up in the background, so that <see cref="Connect"/> reaches them even while the name server is silent. A network without one does nothing.
-    /// </summary>
+    /// <summary>Resolves hosts in the background, so that <see cref="Connect"/> reaches them even while the name server is silent. Does nothing on a network without a name server.</summary>
     void PrefetchAddresses(IReadOnlyList<string> hosts)
     {
     }

@@ -13,7 +13,7 @@ internal sealed class Listeners : IListener
     {
     }
 
-    /// <summary>Where clients connect to, the plain port first; the ports are the real ones.</summary>
+    /// <summary>The addresses and actual ports that clients connect to, the plain port first.</summary>
     public IReadOnlyList<IPEndPoint> EndPoints => [.. _acceptors.Select(acceptor => acceptor.LocalEndPoint)];
 
     /// <summary>Binds and listens; accepting begins with <see cref="Start"/>.</summary>
@@ -23,7 +23,7 @@ internal sealed class Listeners : IListener
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="tls">The certificates of the TLS port.</param>
     /// <param name="accepted">Gets each accepted socket, with the certificates if it is the TLS port's. Runs on the accepting thread.</param>
-    /// <exception cref="PortException">A port cannot be opened; then none is.</exception>
+    /// <exception cref="PortException">A port cannot be opened; all ports then stay closed.</exception>
     public static Listeners Open(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<Socket, TlsContext?> accepted)
     {
         var listeners = new Listeners();
@@ -49,7 +49,7 @@ internal sealed class Listeners : IListener
         }
     }
 
-    /// <summary>Begins to accept.</summary>
+    /// <summary>Starts accepting connections on all ports.</summary>
     public void Start()
     {
         foreach (var acceptor in _acceptors)
@@ -82,16 +82,16 @@ internal sealed class Listeners : IListener
 
 /// <summary>A port cannot be opened.</summary>
 /// <param name="setting">The last part of the setting's path: <c>port</c> or <c>tls-port</c>.</param>
-/// <param name="port">The port.</param>
-/// <param name="inner">The cause.</param>
+/// <param name="port">The port that cannot be opened.</param>
+/// <param name="inner">The error from listening on the port.</param>
 public sealed class PortException(string setting, int port, ListenException inner) : Exception(inner.Message, inner)
 {
-    /// <summary>The last part of the setting's path.</summary>
+    /// <summary>The last part of the port setting's path: <c>port</c> or <c>tls-port</c>.</summary>
     public string Setting => setting;
 
-    /// <summary>The port.</summary>
+    /// <summary>The port that cannot be opened.</summary>
     public int Port => port;
 
-    /// <summary>The address at which it cannot be opened.</summary>
+    /// <summary>The address at which the port cannot be opened.</summary>
     public string Host => inner.Host;
 }

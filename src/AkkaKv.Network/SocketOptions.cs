@@ -46,7 +46,7 @@ public static class SocketOptions
         }
         catch (SocketException)
         {
-            // The option is not essential.
+            // The failure is ignored, because the socket option is not essential.
         }
     }
 }

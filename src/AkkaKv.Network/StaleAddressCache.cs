@@ -7,16 +7,16 @@ namespace AkkaKv.Network;
 /// <summary>
 /// Stands in for a name server that is silent or failing, with its last answer for each name (as in RFC 8767). A name server that answers always wins.
 /// </summary>
-/// <param name="lookups">Asks the name server.</param>
+/// <param name="lookups">Resolves host names through the name server.</param>
 /// <param name="patience">How long to wait for a fresh answer when an earlier one is known.</param>
 internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
 {
-    /// <summary>Clients can name hosts, as in MIGRATE. Beyond this many names all are dropped, and those in use are learned again.</summary>
+    /// <summary>The most host names that are cached, limited because clients can name hosts, as in MIGRATE. Beyond the limit all names are dropped, and those in use are resolved again.</summary>
     private const int CountMax = 10_000;
 
     private readonly ConcurrentDictionary<string, IPAddress[]> _known = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The instance that this process shares.</summary>
+    /// <summary>The address cache that the whole process shares.</summary>
     public static StaleAddressCache Shared { get; } = new(new HostLookups(SystemResolver.AskAsync, TimeProvider.System), TimeSpan.FromMilliseconds(200));
 
     /// <inheritdoc cref="HostLookups.FindAsync"/>
@@ -34,7 +34,7 @@ internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
 
         try
         {
-            // The lookup outlives the wait, so that a slow name server still corrects what is known.
+            // The lookup continues after the wait, so that a slow name server still corrects the cached addresses.
             return await LearnAsync(host, CancellationToken.None).WaitAsync(patience, CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception e) when (e is TimeoutException || (e is ConnectException failure && !IsDenial(failure)))

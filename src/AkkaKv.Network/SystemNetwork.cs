@@ -13,7 +13,7 @@ public sealed class SystemNetwork : INetwork
     {
     }
 
-    /// <summary>The single instance.</summary>
+    /// <summary>The only instance of the operating system's network.</summary>
     public static SystemNetwork Instance { get; } = new();
 
     /// <inheritdoc/>

@@ -4,12 +4,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Network;
 
-/// <summary>The system's resolver.</summary>
+/// <summary>Resolves host names through the operating system.</summary>
 internal static class SystemResolver
 {
-    /// <summary>
-    /// Asks on a thread of its own. On Linux .NET's asynchronous lookup blocks a thread of the pool, so a silent name server would stall timers and actors.
-    /// </summary>
+    /// <summary>Resolves a host name on a dedicated thread. On Linux .NET's asynchronous lookup blocks a pool thread, so a silent name server would stall timers and actors.</summary>
     public static Task<IPAddress[]> AskAsync(string host)
     {
         if (IPAddress.TryParse(host, out _))

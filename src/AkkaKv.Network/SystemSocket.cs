@@ -132,7 +132,7 @@ public sealed class SystemSocket : ConnectedSocket
         }
         catch (Exception e) when (HasEnded(e))
         {
-            // There will be no more output to hold.
+            // The socket has failed or is closed, so there is no more output to hold back.
         }
     }
 

@@ -14,7 +14,7 @@ public sealed class TcpAcceptor : IDisposable
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="accepted">Gets each accepted socket.</param>
     /// <param name="isDual">Whether the IPv6 wildcard address also accepts IPv4.</param>
-    /// <exception cref="SocketException">The address is in use or not ours.</exception>
+    /// <exception cref="SocketException">The address is in use, or does not belong to this machine.</exception>
     public TcpAcceptor(IPEndPoint endPoint, int backlog, Action<Socket> accepted, bool isDual = true)
     {
         _accepted = accepted;
@@ -39,10 +39,10 @@ public sealed class TcpAcceptor : IDisposable
         LocalEndPoint = (IPEndPoint)_listener.LocalEndPoint!;
     }
 
-    /// <summary>Where it listens; the port is the real one when 0 was asked for.</summary>
+    /// <summary>The address and port that the acceptor listens on; if port 0 was requested, the port that the system chose.</summary>
     public IPEndPoint LocalEndPoint { get; }
 
-    /// <summary>Begins to accept.</summary>
+    /// <summary>Starts accepting connections.</summary>
     public void Start() => _ = AcceptLoop.RunAsync(_listener, _accepted);
 
     /// <inheritdoc/>

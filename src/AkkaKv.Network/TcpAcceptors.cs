@@ -6,7 +6,7 @@ namespace AkkaKv.Network;
 /// <summary>Opens one port on all addresses that a server listens on.</summary>
 public static class TcpAcceptors
 {
-    /// <summary>A port that the system has chosen for one address may be in use at another one.</summary>
+    /// <summary>How many system-chosen ports to try, because a port chosen for one address may be in use at another address.</summary>
     private const int PortTries = 10;
 
     /// <summary>Listens on all addresses of one host; see <see cref="Open(IReadOnlyList{ListenAddress}, int, int, Action{Socket})"/>.</summary>
@@ -17,11 +17,11 @@ public static class TcpAcceptors
     /// Listens on all addresses. If a name resolves to an address that this system lacks, such as <c>::1</c> for <c>localhost</c> in many containers, that
     /// address is skipped as long as the name has another.
     /// </summary>
-    /// <param name="addresses">The addresses, at least one.</param>
+    /// <param name="addresses">The addresses to listen on, at least one.</param>
     /// <param name="port">The port; with 0 the system chooses one, the same for all addresses.</param>
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="accepted">Gets each accepted socket.</param>
-    /// <exception cref="ListenException">A name is not known, an address is in use or not ours, or none of them is ours; then none is open.</exception>
+    /// <exception cref="ListenException">A name cannot be resolved, an address is in use or not this machine's, or the machine has none of the addresses. All ports then stay closed.</exception>
     public static IReadOnlyList<TcpAcceptor> Open(IReadOnlyList<ListenAddress> addresses, int port, int backlog, Action<Socket> accepted)
     {
         var places = Find(addresses);
@@ -123,11 +123,11 @@ public static class TcpAcceptors
 }
 
 /// <summary>An address cannot be listened on.</summary>
-/// <param name="host">The address, as it was given.</param>
+/// <param name="host">The listen address, as configured.</param>
 /// <param name="cause">The socket error.</param>
 public sealed class ListenException(string host, SocketException cause) : SocketException((int)cause.SocketErrorCode)
 {
-    /// <summary>The address, as it was given.</summary>
+    /// <summary>The listen address that cannot be opened, as configured.</summary>
     public string Host => host;
 
     /// <inheritdoc/>

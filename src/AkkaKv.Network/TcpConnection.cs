@@ -28,7 +28,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>The largest initial buffer for a connection that has needed more than the standard size before.</summary>
     private const int RoomWantedMax = 256 * 1024;
 
-    /// <summary>The most bytes of one receive into external memory. It counts as a quarter of the receives before yielding.</summary>
+    /// <summary>The most bytes of one receive into external memory. Such a receive counts as a quarter of the receives allowed before the thread yields.</summary>
     private const int ElsewhereAtOnceMax = 256 * 1024;
 
     private readonly ConnectedSocket _socket;
@@ -48,7 +48,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     private int _elsewhereBytes;
 
     /// <summary>Takes over a connected socket; nothing is received before <see cref="StartReceiving"/>.</summary>
-    /// <param name="socket">The socket.</param>
+    /// <param name="socket">The connected socket that the connection takes over.</param>
     /// <param name="traffic">Counts the connection's bytes.</param>
     protected TcpConnection(ConnectedSocket socket, TrafficCounters traffic)
     {
@@ -61,10 +61,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         _io = socket.CreateIo(this);
     }
 
-    /// <summary>Whether it uses a Unix socket, which has no addresses.</summary>
+    /// <summary>Whether the connection uses a Unix socket, which has no addresses.</summary>
     public bool IsUnix => _socket.IsUnix;
 
-    /// <summary>Whether it is encrypted.</summary>
+    /// <summary>Whether the connection is encrypted with TLS.</summary>
     public bool IsTls => _io is Tls.TlsIo;
 
     /// <inheritdoc cref="SocketIo.CertifiedNames"/>
@@ -76,7 +76,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>The socket's descriptor, or on Windows its handle. For display only: the number may be reused once the socket is closed.</summary>
     public long SocketNumber { get; }
 
-    /// <summary>Our side's address.</summary>
+    /// <summary>The connection's local address.</summary>
     public IPEndPoint LocalEndPoint { get; }
 
     /// <summary>True once the connection is closed; it never opens again.</summary>
@@ -108,7 +108,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Where the unread input begins; the owner moves it on as it reads.</summary>
     protected int InputStart { get; set; }
 
-    /// <summary>Where the received bytes end.</summary>
+    /// <summary>The index in the receive buffer at which the received bytes end.</summary>
     protected int InputEnd { get; private set; }
 
     /// <summary>Set by an owner that has left complete requests unread: <see cref="OnInput"/> is called for them before more is received.</summary>
@@ -123,7 +123,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>The memory given to <c>ReceiveElsewhere</c> is full. The result means the same as that of <see cref="OnInput"/>.</summary>
     protected virtual bool OnReceivedElsewhere() => true;
 
-    /// <summary>All that the peer sends has been received. It may still be reading.</summary>
+    /// <summary>Called when all of the peer's input has been received. The peer may still be reading.</summary>
     protected virtual void OnEndOfInput() => Close();
 
     /// <summary>The connection is closed, by either side; called once.</summary>
@@ -142,7 +142,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>For an owner that pauses receiving for a long time: ensures on every system that <see cref="OnPeerEnded"/> is called meanwhile.</summary>
     protected void WatchPeer() => _io.WatchPeer();
 
-    /// <summary>Begins to receive. Called once.</summary>
+    /// <summary>Starts receiving on the connection. Called once.</summary>
     public void StartReceiving()
     {
         if (_io.Start())
@@ -232,7 +232,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
     }
 
-    /// <summary>Closes once everything queued has been sent.</summary>
+    /// <summary>Closes the connection once all queued output has been sent.</summary>
     public void CloseWhenSent()
     {
         lock (_sendLock)
@@ -255,7 +255,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Whether input has arrived that <see cref="OnInput"/> has not consumed. Call it only while no receive is running.</summary>
     protected bool HasUnreadInput => InputEnd > InputStart || _socket.HasInput;
 
-    /// <summary>Closes at once; what is queued is dropped. Safe from any thread, any number of times.</summary>
+    /// <summary>Closes the connection at once and drops queued output. Safe from any thread, any number of times.</summary>
     public void Close()
     {
         if (Interlocked.Exchange(ref _closed, 1) != 0)
@@ -414,7 +414,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     {
         if (received == 0)
         {
-            // Otherwise each connection would leave a receive buffer to the garbage collector.
+            // Return the receive buffer to the pool; otherwise each closed connection would leave one to the garbage collector.
             ReleaseInput();
             OnEndOfInput();
             return false;
@@ -448,7 +448,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         return OnInput();
     }
 
-    /// <summary>False if there is no memory for more input. That must close only the connection that sent too much.</summary>
+    /// <summary>Makes room in the receive buffer. Returns false if memory runs out, which must close only the connection that sent too much.</summary>
     private bool TryMakeRoom()
     {
         try
@@ -483,7 +483,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             return;
         }
 
-        // Grows by doubling only when it is full: memory follows the bytes that arrived, never a length that was merely announced.
+        // The receive buffer doubles only when it is full: memory follows the bytes that arrived, never a length that was merely announced.
         var target = unread <= Buffer.Length / 2
             ? Buffer
             : LargeArrays.Take((int)Math.Min(Buffer.Length * 2L, Array.MaxLength));

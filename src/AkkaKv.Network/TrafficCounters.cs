@@ -28,7 +28,7 @@ public sealed class TrafficCounters(TrafficCounters? whole = null)
     /// </summary>
     public long Held => Volatile.Read(ref _held);
 
-    /// <summary>Adds to the held bytes; a negative number subtracts.</summary>
+    /// <summary>Adds to the bytes held in connection buffers; a negative number subtracts.</summary>
     public void AddHeld(long bytes)
     {
         Interlocked.Add(ref _held, bytes);

@@ -15,9 +15,9 @@ internal sealed class UnixAcceptor : IListener
     /// <summary>
     /// Makes the file and listens; accepting begins with <see cref="Start"/>. The file of a process that has ended without removing it is replaced.
     /// </summary>
-    /// <param name="path">The file.</param>
+    /// <param name="path">The path of the Unix socket's file.</param>
     /// <param name="permissions">The file's permissions; a client needs write permission to connect. None: the default for a new file (umask).</param>
-    /// <param name="group">The file's group, by name or number; empty: that of any new file.</param>
+    /// <param name="group">The socket file's group, by name or number; empty: the default for a new file.</param>
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="accepted">Gets each accepted socket.</param>
     /// <exception cref="UnixSocketException">The file cannot be created, or another program listens there.</exception>
@@ -115,7 +115,7 @@ internal sealed class UnixAcceptor : IListener
         }
         catch (SocketException e) when (e.SocketErrorCode != SocketError.AccessDenied)
         {
-            // A server listens there, but its backlog is full.
+            // A server listens on the Unix socket, but its backlog is full.
         }
 
         throw new SocketException((int)SocketError.AddressAlreadyInUse);
@@ -130,7 +130,7 @@ internal sealed class UnixAcceptor : IListener
 }
 
 /// <summary>A Unix socket cannot be listened on.</summary>
-/// <param name="path">Its file.</param>
-/// <param name="reason">Why, in plain words.</param>
-/// <param name="inner">The system's error.</param>
+/// <param name="path">The path of the Unix socket's file.</param>
+/// <param name="reason">Why the Unix socket cannot be opened, in plain words.</param>
+/// <param name="inner">The operating system's error, if any.</param>
 public sealed class UnixSocketException(string path, string reason, Exception? inner = null) : Exception($"cannot listen on {path}: {reason}", inner);

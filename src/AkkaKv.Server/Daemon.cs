@@ -19,7 +19,7 @@ internal static partial class Daemon
     /// <summary>The longest wait for the daemon to be ready. After that it goes on loading in the background.</summary>
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Whether this process is the one in the background.</summary>
+    /// <summary>Whether the current process is the daemon that runs in the background.</summary>
     public static bool IsCurrentProcess { get; } = Environment.GetEnvironmentVariable(Variable) is not null;
 
     /// <summary>Starts the server in the background.</summary>
@@ -61,7 +61,7 @@ internal static partial class Daemon
                 }
                 catch (SocketException)
                 {
-                    // No readiness message yet.
+                    // The daemon has not reported readiness yet.
                 }
             }
             return server.HasExited ? server.ExitCode : ExitCodes.Ok;

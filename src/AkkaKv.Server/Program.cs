@@ -22,5 +22,5 @@ if (exitCode != ExitCodes.Ok && parsed.Errors.Count > 0 && args[0] == StatusComm
     return StatusCommand.Unknown;
 }
 
-// The other commands were released with the parser's own exit code.
+// Only backup, restore and copy use the configuration exit code for syntax errors; the other commands were released with the parser's own exit code.
 return exitCode != ExitCodes.Ok && parsed.Errors.Count > 0 && jobs.Any(job => job.Name == args[0]) ? ExitCodes.WrongConfiguration : exitCode;

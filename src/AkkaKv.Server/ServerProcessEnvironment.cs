@@ -55,7 +55,7 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
     /// <inheritdoc/>
     public void OnExited(ProcessExit exit)
     {
-        // Not earlier: systemd kills a service that announces its stop and then starts its node again.
+        // Notify systemd of the stop only at the final exit: systemd kills a service that announces its stop and then starts its node again.
         if (exit is ProcessExit.Stopped or ProcessExit.DataLost)
         {
             SystemdNotifier.Notify(SystemdNotifier.Stopping);

@@ -13,7 +13,7 @@ internal static class SocketTuning
 
     private const int ThreadCountMax = 8;
 
-    /// <summary>Must run before the first socket is created.</summary>
+    /// <summary>Applies the socket settings. Must run before the first socket is created.</summary>
     public static void Apply()
     {
         int threads = Math.Clamp(Environment.ProcessorCount / ProcessorsPerThread, 1, ThreadCountMax);

@@ -13,11 +13,9 @@ internal sealed class StopSignals : IDisposable
     private readonly List<PosixSignalRegistration> _registrations = [];
     private volatile bool _wentOn;
 
-    /// <summary>Starts to listen.</summary>
-    /// <param name="ignoreInterrupt">
-    /// For a child of <c>akkakv local</c>: Ctrl-C reaches every process of the terminal, but it is the parent that ends its children, in order.
-    /// </param>
-    /// <param name="ignoreHangUp">For a server, which outlives the terminal that it was started from, as redis-server does.</param>
+    /// <summary>Starts listening for stop signals.</summary>
+    /// <param name="ignoreInterrupt">Whether to ignore SIGINT, as a child of <c>akkakv local</c> does: Ctrl-C reaches every process of the terminal, but the parent must end its children in order.</param>
+    /// <param name="ignoreHangUp">Whether to ignore SIGHUP, so that a server outlives its terminal, as redis-server does.</param>
     public StopSignals(bool ignoreInterrupt = false, bool ignoreHangUp = false)
     {
         foreach (PosixSignal signal in (PosixSignal[])[PosixSignal.SIGTERM, PosixSignal.SIGINT, PosixSignal.SIGQUIT, PosixSignal.SIGHUP])

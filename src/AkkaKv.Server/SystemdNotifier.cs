@@ -9,16 +9,16 @@ namespace AkkaKv.Server;
 /// </summary>
 internal static class SystemdNotifier
 {
-    /// <summary>The node has loaded its data and serves clients.</summary>
+    /// <summary>The systemd message for a node that has loaded its data and serves clients.</summary>
     public const string Ready = "STATUS=Ready to accept connections\nREADY=1\n";
 
-    /// <summary>The process is about to exit. It is not sent when the node restarts inside the process.</summary>
+    /// <summary>The systemd message for a process that is about to exit. It is not sent when the node restarts inside the process.</summary>
     public const string Stopping = "STOPPING=1\n";
 
     /// <summary>The variable that names systemd's socket. The processes of a local topology do not get it, because they are not the service.</summary>
     public const string Variable = "NOTIFY_SOCKET";
 
-    /// <summary>Sends a state.</summary>
+    /// <summary>Sends a state message to systemd.</summary>
     public static void Notify(string state)
     {
         if (Environment.GetEnvironmentVariable(Variable) is not ['/' or '@', _, ..] path)
@@ -35,7 +35,7 @@ internal static class SystemdNotifier
         }
         catch (Exception e) when (e is SocketException or ArgumentException or PlatformNotSupportedException)
         {
-            // The notification is optional.
+            // The failure is ignored, because notifying systemd is optional.
         }
     }
 }

@@ -11,7 +11,7 @@ namespace AkkaKv.Settings;
 /// </summary>
 /// <param name="Self">This node, as the others know it.</param>
 /// <param name="BusPort">The node's cluster bus port.</param>
-/// <param name="Cluster">The cluster.</param>
+/// <param name="Cluster">The cluster that the node belongs to.</param>
 /// <param name="InitialShard">
 /// The node's shard assignment for its first start in the cluster; null: it was already applied, or the sentinels will assign one.
 /// </param>
@@ -19,7 +19,7 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
 {
     private const string Format = "1";
 
-    /// <summary>The file that it was read from.</summary>
+    /// <summary>The path of the file that the membership was read from.</summary>
     public string Path { get; init; } = "";
 
     /// <summary>Whether this process is one of the cluster's sentinels.</summary>
@@ -27,8 +27,8 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
 
     /// <summary>Reads the membership file; null: the node belongs to no cluster yet.</summary>
     /// <exception cref="FormatException">The file is damaged, or was written by Redis.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
+    /// <exception cref="IOException">The membership file cannot be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">This user may not read the membership file.</exception>
     public static ClusterMembership? Read(IDisk disk, string path)
     {
         if (!disk.FileExists(path) || disk.ReadAllText(path) is not { Length: > 0 } text)
@@ -66,8 +66,8 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
     }
 
     /// <summary>Writes the membership file.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not write it.</exception>
+    /// <exception cref="IOException">The membership file cannot be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">This user may not write the membership file.</exception>
     public void Write(IDisk disk, string path)
     {
         // A node that joins later may be assigned to a shard that was not part of the bootstrap.
@@ -88,6 +88,6 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
 }
 
 /// <summary>The state of a data node that waits to be added to a cluster by hand.</summary>
-/// <param name="File">Where its <see cref="ClusterMembership"/> will be.</param>
+/// <param name="File">The file in which the node's <see cref="ClusterMembership"/> will be stored.</param>
 /// <param name="BusPort">The node's future cluster bus port.</param>
 public sealed record AwaitedCluster(string File, int BusPort);

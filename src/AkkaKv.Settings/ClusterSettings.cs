@@ -12,7 +12,7 @@ public sealed record ClusterSettings
     /// <summary>The cluster's name; the name of every actor system in it.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Address of remoting.</summary>
+    /// <summary>The address that Akka remoting listens on.</summary>
     public required string Host { get; init; }
 
     /// <summary>Port of remoting; 0: this process joins no cluster.</summary>
@@ -24,10 +24,10 @@ public sealed record ClusterSettings
     /// <summary>The port that other nodes connect to; 0: <see cref="Port"/>.</summary>
     public required int AnnouncePort { get; init; }
 
-    /// <summary>The host that others connect to.</summary>
+    /// <summary>The host that other nodes connect to for remoting.</summary>
     public string ReachableHost => AnnounceHost.Length > 0 ? AnnounceHost : Host;
 
-    /// <summary>The port that others connect to; 0 while the system's choice is not known.</summary>
+    /// <summary>The port that other nodes connect to for remoting; 0 while the system's choice is not known.</summary>
     public int ReachablePort => AnnouncePort != 0 ? AnnouncePort : Port;
 
     /// <summary>The address that other nodes connect to.</summary>
@@ -70,7 +70,7 @@ public sealed record ClusterSettings
             ConfigFile = reader.Text($"{At}.config-file"),
             PulseInterval = reader.Duration($"{At}.pulse-interval", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10)),
         };
-        // The name is part of every actor address, where Akka allows only these characters.
+        // The cluster's name is part of every actor address, where Akka allows only letters, digits and dashes.
         if (!settings.Name.All(character => char.IsAsciiLetterOrDigit(character) || character == '-') || settings.Name.StartsWith('-'))
         {
             reader.Report($"{At}.name", $"expected letters, digits and hyphens, the first one no hyphen, found '{settings.Name}'");

@@ -7,7 +7,7 @@ namespace AkkaKv.Settings;
 /// state of its own for that master.
 /// </summary>
 /// <param name="Sentinels">The other sentinels: id and address.</param>
-/// <param name="Replicas">The replicas.</param>
+/// <param name="Replicas">The addresses of the master's known replicas.</param>
 /// <param name="ConfigEpoch">The epoch in which the master was promoted; 0 for none.</param>
 /// <param name="LeaderEpoch">The newest epoch in which a vote was given.</param>
 public sealed record DeclaredSentinelState(
@@ -15,10 +15,10 @@ public sealed record DeclaredSentinelState(
 {
     private const int IdDigits = 40;
 
-    /// <summary>The empty state.</summary>
+    /// <summary>The state without known sentinels, replicas or epochs.</summary>
     public static DeclaredSentinelState None { get; } = new([], [], 0, 0);
 
-    /// <summary>Whether any state is declared.</summary>
+    /// <summary>Whether any sentinels, replicas or epochs are declared.</summary>
     public bool IsAny => Sentinels.Count > 0 || Replicas.Count > 0 || ConfigEpoch > 0 || LeaderEpoch > 0;
 
     internal static bool IsId(string text) => text.Length == IdDigits && text.All(char.IsAsciiHexDigit);

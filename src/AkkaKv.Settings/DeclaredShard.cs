@@ -4,11 +4,11 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Settings;
 
 /// <summary>One master with its replicas, of several that share the keys: an item of <c>akkakv.shards</c>.</summary>
-/// <param name="Name">The name under which the sentinels watch its master: shard1, shard2 and so on.</param>
-/// <param name="Nodes">Its data nodes, as others reach them. The first one is the master at the very first start.</param>
+/// <param name="Name">The name under which the sentinels watch the shard's master: shard1, shard2 and so on.</param>
+/// <param name="Nodes">The announced addresses of the shard's data nodes. The first node is the master at the very first start.</param>
 public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)
 {
-    /// <summary>The path of the setting.</summary>
+    /// <summary>The path of the setting that declares the shards.</summary>
     public const string At = "akkakv.shards";
 
     internal static IReadOnlyList<DeclaredShard> Read(SettingsReader reader)

@@ -5,7 +5,7 @@ public static class FormerSettingPaths
 {
     private static readonly Dictionary<string, string> Moved = new(StringComparer.Ordinal) { [$"{RedisParameters.Section}.availability-zone"] = "akkakv.zone" };
 
-    /// <summary>All former paths.</summary>
+    /// <summary>All setting paths that only earlier releases used.</summary>
     public static IEnumerable<string> All => Moved.Keys;
 
     /// <summary>Today's path of a setting.</summary>

@@ -23,7 +23,7 @@ public sealed record GatewaySettings
     /// <summary>The Unix socket to listen on; null: none.</summary>
     public UnixSocketSettings? UnixSocket { get; init; }
 
-    /// <summary>Whether it can be reached by TCP, with TLS or without.</summary>
+    /// <summary>Whether the data node can be reached by TCP, with or without TLS.</summary>
     public bool HasTcpPort => Port != 0 || TlsPort != 0 || UnixSocket is null;
 
     /// <summary>Whether the other nodes connect to the <see cref="TlsPort"/>, because replication uses TLS.</summary>
@@ -35,10 +35,10 @@ public sealed record GatewaySettings
     /// <summary>The port announced to other nodes and clients; 0: <see cref="Port"/>.</summary>
     public required int AnnouncePort { get; init; }
 
-    /// <summary>The host that others connect to.</summary>
+    /// <summary>The host at which other nodes and clients reach the data node.</summary>
     public string ReachableHost => AnnounceHost.Length > 0 ? AnnounceHost : ListenAddress.FirstHost(Host);
 
-    /// <summary>The port that others connect to; 0 while the system's choice is not known.</summary>
+    /// <summary>The port at which other nodes and clients reach the data node; 0 while the system's choice is not known.</summary>
     public int ReachablePort => AnnouncePort != 0 ? AnnouncePort : TlsPort != 0 && (AnnouncesTlsPort || Port == 0) ? TlsPort : Port;
 
     /// <summary>The default user's password as it is configured. CONFIG SET does not change it.</summary>
@@ -53,13 +53,13 @@ public sealed record GatewaySettings
     /// <summary>rename-command: the commands by the names that clients call them by.</summary>
     public CommandTable Commands { get; init; } = CommandTable.Default;
 
-    /// <summary>client-output-buffer-limit normal.</summary>
+    /// <summary>The output buffer limit for normal clients (client-output-buffer-limit normal).</summary>
     public required OutputBufferLimit NormalOutput { get; init; }
 
-    /// <summary>client-output-buffer-limit replica.</summary>
+    /// <summary>The output buffer limit for replicas (client-output-buffer-limit replica).</summary>
     public required OutputBufferLimit ReplicaOutput { get; init; }
 
-    /// <summary>client-output-buffer-limit pubsub.</summary>
+    /// <summary>The output buffer limit for subscribers (client-output-buffer-limit pubsub).</summary>
     public required OutputBufferLimit PubSubOutput { get; init; }
 
     internal static GatewaySettings Read(SettingsReader reader)
@@ -94,8 +94,8 @@ public sealed record GatewaySettings
 }
 
 /// <summary>The limit on unsent replies at which a client is disconnected, as in Redis's client-output-buffer-limit.</summary>
-/// <param name="HardBytes">A client above this is disconnected at once; 0: no limit.</param>
-/// <param name="SoftBytes">A client above this for <paramref name="SoftTime"/> is disconnected; 0: no limit.</param>
+/// <param name="HardBytes">A client with more unsent reply bytes than this is disconnected at once; 0: no limit.</param>
+/// <param name="SoftBytes">A client with more unsent reply bytes than this for <paramref name="SoftTime"/> is disconnected; 0: no limit.</param>
 /// <param name="SoftTime">How long the soft limit may be exceeded.</param>
 public sealed record OutputBufferLimit(long HardBytes, long SoftBytes, TimeSpan SoftTime)
 {

@@ -3,10 +3,10 @@ namespace AkkaKv.Settings;
 /// <summary>The port for operators: <c>akkakv.http</c>.</summary>
 public sealed record HttpSettings
 {
-    /// <summary>Address to listen on.</summary>
+    /// <summary>The address that the HTTP port listens on.</summary>
     public string Host { get; init; } = "127.0.0.1";
 
-    /// <summary>Port to listen on; 0: none.</summary>
+    /// <summary>The HTTP port to listen on; 0: none.</summary>
     public int Port { get; init; }
 
     internal static HttpSettings Read(SettingsReader reader) => new()

@@ -5,19 +5,19 @@ namespace AkkaKv.Settings;
 /// <summary>The least severe messages that are logged.</summary>
 public enum LogThreshold
 {
-    /// <summary>Everything.</summary>
+    /// <summary>All messages are logged, including debug messages.</summary>
     Debug,
 
     /// <summary>Redis's level between debug and notice; here the same as <see cref="Debug"/>.</summary>
     Verbose,
 
-    /// <summary>Events of normal operation.</summary>
+    /// <summary>Events of normal operation are logged, as well as warnings and errors.</summary>
     Info,
 
-    /// <summary>Problems that an operator should check.</summary>
+    /// <summary>Only problems that an operator should check, and failures, are logged.</summary>
     Warning,
 
-    /// <summary>Failures.</summary>
+    /// <summary>Only failures are logged.</summary>
     Error,
 
     /// <summary>Nothing is logged.</summary>
@@ -34,13 +34,13 @@ public enum LogFormat
     Json,
 }
 
-/// <summary>Log lines: <c>akkakv.log</c>.</summary>
+/// <summary>The logging settings: <c>akkakv.log</c>.</summary>
 public sealed record LogSettings
 {
     /// <summary>The least severe messages that are logged.</summary>
     public required LogThreshold Level { get; init; }
 
-    /// <summary>The form of the lines.</summary>
+    /// <summary>The format of the log lines.</summary>
     public required LogFormat Format { get; init; }
 
     /// <summary>The log file; empty: standard output.</summary>

@@ -15,7 +15,7 @@ public sealed record NodeSettings
     /// <summary>The name of this process in the cluster and among the voters; never empty.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The zone as it is configured; empty: none is named.</summary>
+    /// <summary>The node's availability zone as configured; empty: none.</summary>
     public string Zone => Get(Setting.AvailabilityZone);
 
     /// <summary>The directory for persistent state, as written in the settings.</summary>
@@ -39,19 +39,19 @@ public sealed record NodeSettings
     /// </summary>
     public string DataFileDirectory => IsSpare || AwaitedCluster is not null ? Path.Combine(StateDirectory, "no-shard") : StateDirectory;
 
-    /// <summary>The RESP port of a data node.</summary>
+    /// <summary>The settings of a data node's RESP port.</summary>
     public required GatewaySettings Gateway { get; init; }
 
     /// <summary>The configured values of the rows of <see cref="Setting"/> that have a path. CONFIG SET does not change them.</summary>
     public required SettingValues Values { get; init; }
 
-    /// <summary>Replication of a data node.</summary>
+    /// <summary>The replication settings of a data node.</summary>
     public required ReplicationSettings Replication { get; init; }
 
-    /// <summary>The sentinel role.</summary>
+    /// <summary>The settings of the sentinel role.</summary>
     public required SentinelSettings Sentinel { get; init; }
 
-    /// <summary>The router role.</summary>
+    /// <summary>The settings of the router role.</summary>
     public required RouterSettings Router { get; init; }
 
     /// <summary>The declared shards, the same for all nodes; empty: one master has all keys.</summary>
@@ -63,7 +63,7 @@ public sealed record NodeSettings
     /// <summary>The node's membership in a cluster of <see cref="AutoShards"/> that was created by hand; null for any other node.</summary>
     public ClusterMembership? Membership { get; init; }
 
-    /// <summary>The node waits to be put into a cluster by hand; null: it does not.</summary>
+    /// <summary>Set while the node waits to be added to a cluster by hand; otherwise null.</summary>
     public AwaitedCluster? AwaitedCluster { get; init; }
 
     /// <summary>Whether the keys are divided among several masters.</summary>
@@ -72,7 +72,7 @@ public sealed record NodeSettings
     /// <summary>Whether this is a data node without a shard assignment, and therefore without data.</summary>
     public bool IsSpare { get; init; }
 
-    /// <summary>The cluster.</summary>
+    /// <summary>The settings for joining the cluster of AkkaKv processes.</summary>
     public required ClusterSettings Cluster { get; init; }
 
     /// <summary>Certificates of all ports and links.</summary>
@@ -84,10 +84,10 @@ public sealed record NodeSettings
     /// <summary>Whether <c>max-memory</c> was given as a percentage. <see cref="Values"/> has it in bytes.</summary>
     public bool IsMaxMemoryRelative { get; init; }
 
-    /// <summary>The port for operators.</summary>
+    /// <summary>The settings of the HTTP port for operators.</summary>
     public HttpSettings Http { get; init; } = new();
 
-    /// <summary>Log lines.</summary>
+    /// <summary>The logging settings.</summary>
     public required LogSettings Log { get; init; }
 
     /// <summary>The Redis parameters that have no setting of their own, by name.</summary>
@@ -125,7 +125,7 @@ public sealed record NodeSettings
     /// <summary>Whether a port or a link of this process has TLS.</summary>
     public bool UsesTls => TlsPort is not null || TlsLink is not null;
 
-    /// <summary>One of <see cref="Values"/>.</summary>
+    /// <summary>Returns a setting's configured value from <see cref="Values"/>.</summary>
     public T Get<T>(Setting<T> setting)
         where T : notnull => Values.Get(setting);
 
@@ -364,7 +364,7 @@ public sealed record NodeSettings
         return nearest is not null && Distance(path, nearest) <= 4 ? $"; did you mean {nearest}?" : "";
     }
 
-    /// <summary>Levenshtein's edit distance.</summary>
+    /// <summary>The Levenshtein edit distance between two strings.</summary>
     private static int Distance(string a, string b)
     {
         int[] row = [.. Enumerable.Range(0, b.Length + 1)];

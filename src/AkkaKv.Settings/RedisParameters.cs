@@ -49,7 +49,7 @@ public static class RedisParameters
         return parameters;
     }
 
-    /// <summary>"normal 0 0 0 slave 268435456 67108864 60 …": class, hard, soft, seconds.</summary>
+    /// <summary>Converts client-output-buffer-limit to settings. Its value is groups of class, hard limit, soft limit and seconds: "normal 0 0 0 slave 268435456 67108864 60 …".</summary>
     private static IEnumerable<(string Path, string Text)> OutputLimits(string value)
     {
         foreach (var limit in value.Split(' ').Chunk(4))

@@ -51,7 +51,7 @@ public sealed record ReplicationSettings
             MasterPassword = reader.Secrets.Read($"{At}.master-password"),
         };
 
-        // Problems are listed in the order of reading, which differs from reference.conf's for these two.
+        // Problems are listed in the order of reading, which for SourceAddress and ReplicaIgnoreMaxMemory differs from the order in reference.conf.
         reader.ReadRow(Setting.SourceAddress);
         reader.ReadRowsThrough(Setting.ReplicaReadOnly);
         reader.ReadRow(Setting.ReplicaIgnoreMaxMemory);

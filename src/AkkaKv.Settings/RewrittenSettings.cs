@@ -8,7 +8,7 @@ namespace AkkaKv.Settings;
 
 /// <summary>One setting saved by CONFIG REWRITE.</summary>
 /// <param name="Path">The setting's full path.</param>
-/// <param name="Text">Its value; null: the value that the configuration declares was removed.</param>
+/// <param name="Text">The setting's saved value; null: the value that the configuration declares was removed.</param>
 /// <param name="InsteadOf">The <see cref="RewrittenSettings.FingerprintOf"/> of the configured value at the time of the rewrite.</param>
 public sealed record RewrittenSetting(string Path, string? Text, string InsteadOf);
 
@@ -20,7 +20,7 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
 {
     private readonly StateFile _file = new(disk, directory, "settings.json");
 
-    /// <summary>The file.</summary>
+    /// <summary>The path of the file with the settings saved by CONFIG REWRITE.</summary>
     public string FilePath => _file.FilePath;
 
     /// <summary>A fingerprint of a declared value that does not reveal it, as it may be a password.</summary>
@@ -30,7 +30,7 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
     /// <summary>Reads the saved settings; empty if there is no file.</summary>
     /// <exception cref="FormatException">The file is damaged.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
+    /// <exception cref="UnauthorizedAccessException">This user may not read the file of saved settings.</exception>
     public IReadOnlyList<RewrittenSetting> Read()
     {
         if (_file.Read() is not { } bytes)
@@ -54,8 +54,8 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
     }
 
     /// <summary>Replaces the file durably; nothing is written if it is unchanged.</summary>
-    /// <exception cref="IOException">It could not be written; the old one is still there.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not write it.</exception>
+    /// <exception cref="IOException">The file of saved settings could not be written; the old file is still there.</exception>
+    /// <exception cref="UnauthorizedAccessException">This user may not write the file of saved settings.</exception>
     public void Write(IReadOnlyList<RewrittenSetting> settings)
     {
         var bytes = Encode(settings);

@@ -4,13 +4,13 @@ namespace AkkaKv.Settings;
 [Flags]
 public enum RoleSet
 {
-    /// <summary>Nothing; never a valid setting.</summary>
+    /// <summary>No role; never a valid setting.</summary>
     None = 0,
 
     /// <summary>A data node: keyspace, its RESP port, replication.</summary>
     Data = 1,
 
-    /// <summary>Watches masters and fails them over.</summary>
+    /// <summary>A sentinel: watches masters and fails them over.</summary>
     Sentinel = 2,
 
     /// <summary>A router: forwards clients to whichever node is master.</summary>

@@ -21,7 +21,7 @@ public sealed record RouterSettings
     /// <summary>Whether the sentinels and the master are connected to with TLS.</summary>
     public bool TlsLinks { get; init; }
 
-    /// <summary>Which of the sentinels' masters it forwards to.</summary>
+    /// <summary>The name of the master that the router forwards to, as the sentinels know it.</summary>
     public required string MasterName { get; init; }
 
     /// <summary>The sentinels to ask for the master's address.</summary>

@@ -4,19 +4,19 @@ namespace AkkaKv.Settings;
 
 /// <summary>The file that a secret setting comes from, with <c>FILE.previous</c> beside it.</summary>
 /// <param name="Setting">The path of the secret's setting, without <c>-file</c>.</param>
-/// <param name="Path">The file.</param>
+/// <param name="Path">The path of the file that holds the secret.</param>
 public sealed record SecretFile(string Setting, string Path)
 {
-    /// <summary>The value in force.</summary>
+    /// <summary>The secret's current value.</summary>
     public RotatingSecret Secret { get; } = new(SecretPair.None);
 
-    /// <summary>A rotation writes the previous file first, so this order never finds a new secret without the old one.</summary>
+    /// <summary>The secret's file and then its previous file. A rotation writes the previous file first, so reading in this order never finds a new secret without the old one.</summary>
     public IReadOnlyList<string> Paths => [Path, PreviousPath];
 
-    /// <summary>Whether it decrypts a private key. It may then be empty, and changes together with that key.</summary>
+    /// <summary>Whether the secret decrypts a private key. Such a secret may be empty, and changes together with the key.</summary>
     public bool IsKeyPassword => Setting.StartsWith("akkakv.tls.", StringComparison.Ordinal);
 
-    /// <summary>Whether it is a pipe, such as a shell's <c>&lt;(command)</c>. A second read of one finds nothing, or blocks.</summary>
+    /// <summary>Whether the secret's file is a pipe, such as a shell's <c>&lt;(command)</c>. Reading a pipe again finds nothing, or blocks.</summary>
     public bool IsPipe { get; private set; }
 
     /// <summary>The shortest secret that is accepted, in characters.</summary>

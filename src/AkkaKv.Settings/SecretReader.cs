@@ -10,11 +10,11 @@ internal sealed class SecretReader(SettingsReader reader)
     private readonly Dictionary<string, RotatingSecret> _secrets = new(StringComparer.Ordinal);
     private readonly List<SecretFile> _files = [];
 
-    /// <summary>The files that were read so far.</summary>
+    /// <summary>The secret files that were read so far.</summary>
     public IReadOnlyList<SecretFile> Files => _files;
 
-    /// <summary>A secret of reference.conf.</summary>
-    /// <param name="path">Its setting.</param>
+    /// <summary>Reads a secret setting that reference.conf defines.</summary>
+    /// <param name="path">The path of the secret's setting.</param>
     /// <param name="previous">The previous secret, unless a file has one.</param>
     /// <param name="fileLengthMin">The shortest secret that a file may hold.</param>
     public RotatingSecret Read(string path, string previous = "", int fileLengthMin = 0)

@@ -5,7 +5,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Settings;
 
-/// <summary>A sentinel: <c>akkakv.sentinel</c>.</summary>
+/// <summary>The settings of a sentinel: <c>akkakv.sentinel</c>.</summary>
 public sealed record SentinelSettings
 {
     /// <summary>Addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</summary>
@@ -26,13 +26,13 @@ public sealed record SentinelSettings
     /// <summary>The port announced to other nodes and clients; 0: <see cref="Port"/>.</summary>
     public required int AnnouncePort { get; init; }
 
-    /// <summary>The host that others connect to.</summary>
+    /// <summary>The host at which other nodes and clients reach the sentinel.</summary>
     public string ReachableHost => AnnounceHost.Length > 0 ? AnnounceHost : ListenAddress.FirstHost(Host);
 
-    /// <summary>The port that others connect to; 0 while the system's choice is not known.</summary>
+    /// <summary>The port at which other nodes and clients reach the sentinel; 0 while the system's choice is not known.</summary>
     public int ReachablePort => AnnouncePort != 0 ? AnnouncePort : TlsPort != 0 && (TlsLinks || Port == 0) ? TlsPort : Port;
 
-    /// <summary>Clients must AUTH with it; empty: none.</summary>
+    /// <summary>The password with which the sentinel's clients must authenticate; empty: none.</summary>
     public required RotatingSecret Password { get; init; }
 
     /// <summary>Further users, lines of "user NAME rules"; each character is one byte.</summary>
@@ -44,7 +44,7 @@ public sealed record SentinelSettings
     /// <summary>User and password for Redis Sentinels among the voters; without a password <see cref="Password"/> is tried.</summary>
     public required string PeerUser { get; init; }
 
-    /// <summary>See <see cref="PeerUser"/>.</summary>
+    /// <summary>The password of <see cref="PeerUser"/>, for Redis Sentinels among the voters.</summary>
     public required RotatingSecret PeerPassword { get; init; }
 
     /// <summary>Whether slots move automatically to even out the shards' load.</summary>
@@ -154,7 +154,7 @@ public sealed record SentinelSettings
 /// <summary>One watched master: <c>akkakv.sentinel.masters.NAME</c>.</summary>
 public sealed record WatchedMasterSettings
 {
-    /// <summary>The name that clients ask for.</summary>
+    /// <summary>The master's name, by which clients ask the sentinel for it.</summary>
     public required string Name { get; init; }
 
     /// <summary>The master's host at the very first start; later the sentinel's saved state takes precedence.</summary>
@@ -163,7 +163,7 @@ public sealed record WatchedMasterSettings
     /// <summary>The master's RESP port.</summary>
     public required int Port { get; init; }
 
-    /// <summary>Sentinels that must find it down before a failover starts.</summary>
+    /// <summary>How many sentinels must see the master as down before a failover starts.</summary>
     public required int Quorum { get; init; }
 
     /// <summary>Silence after which an instance counts as down.</summary>
@@ -172,7 +172,7 @@ public sealed record WatchedMasterSettings
     /// <summary>How long one failover may take to reconfigure the replicas.</summary>
     public required TimeSpan FailoverTimeout { get; init; }
 
-    /// <summary>Replicas pointed at the new master at the same time.</summary>
+    /// <summary>How many replicas are pointed at the new master at the same time.</summary>
     public required int ParallelSyncs { get; init; }
 
     /// <summary>A broken link whose reconnection is refused proves an instance down, before <see cref="DownAfter"/>.</summary>

@@ -28,14 +28,14 @@ public static class SettingText
         ("g", 1L << 30), ("G", 1L << 30), ("gb", 1L << 30), ("Gi", 1L << 30), ("GiB", 1L << 30),
     ];
 
-    /// <summary>on/off, yes/no, true/false.</summary>
+    /// <summary>Parses a boolean setting: on/off, yes/no or true/false.</summary>
     public static bool TrySwitch(string text, out bool value)
     {
         value = text is "on" or "yes" or "true";
         return value || text is "off" or "no" or "false";
     }
 
-    /// <summary>A number with a unit (ns to days); a bare number means milliseconds, as everywhere in HOCON.</summary>
+    /// <summary>Parses a duration: a number with a unit (ns to days); a bare number means milliseconds, as everywhere in HOCON.</summary>
     public static bool TryDuration(string text, out TimeSpan value)
     {
         value = default;
@@ -62,7 +62,7 @@ public static class SettingText
         return true;
     }
 
-    /// <summary>A number of bytes with an optional unit.</summary>
+    /// <summary>Parses a number of bytes with an optional unit.</summary>
     public static bool TryBytes(string text, out long value)
     {
         value = 0;
@@ -89,7 +89,7 @@ public static class SettingText
         return true;
     }
 
-    /// <summary>From 1% to 100%. 0% is refused, because a limit of 0 means no limit.</summary>
+    /// <summary>Parses a percentage from 1% to 100%. 0% is refused, because a limit of 0 means no limit.</summary>
     public static bool TryPercentage(string text, out decimal percent)
     {
         (string number, string unit) = Split(text);

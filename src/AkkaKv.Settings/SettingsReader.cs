@@ -30,16 +30,16 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     private readonly List<SettingsProblem> _problems = [];
     private SettingValues _values = SettingValues.Defaults;
 
-    /// <summary>Holds the files that settings name.</summary>
+    /// <summary>The disk that holds the files that settings name.</summary>
     public IDisk Disk => disk;
 
     /// <summary>Reads passwords and their files.</summary>
     internal SecretReader Secrets => field ??= new SecretReader(this);
 
-    /// <summary>The errors so far, in the order of reading.</summary>
+    /// <summary>The errors found in the settings so far, in the order of reading.</summary>
     public IReadOnlyList<SettingsProblem> Problems => _problems;
 
-    /// <summary>Every path that was read so far.</summary>
+    /// <summary>Every setting path that was read so far.</summary>
     public IReadOnlyCollection<string> Asked => _asked;
 
     /// <summary>The given paths that were never read, sorted.</summary>
@@ -53,7 +53,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         return _values.Get(setting);
     }
 
-    /// <summary>Reads a row, unless it was read before.</summary>
+    /// <summary>Reads the setting of a CONFIG parameter, unless it was read before.</summary>
     public void ReadRow(ConfigParameter row)
     {
         if (_rowsRead.Add(row))
@@ -62,7 +62,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         }
     }
 
-    /// <summary>Reads all rows up to this one in the order of reference.conf. This only affects the order in which errors are listed.</summary>
+    /// <summary>Reads the settings of all CONFIG parameters up to the given one, in the order of reference.conf. This only affects the order in which errors are listed.</summary>
     public void ReadRowsThrough(ConfigParameter last)
     {
         foreach (string path in entries.Keys.TakeWhile(path => path != last.Path).Where(ConfigTable.ByPath.ContainsKey))
@@ -73,7 +73,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         ReadRow(last);
     }
 
-    /// <summary>Reads the remaining rows, and returns the values of all.</summary>
+    /// <summary>Reads the settings of the remaining CONFIG parameters, and returns the values of all parameters.</summary>
     public SettingValues ReadAllRows()
     {
         foreach (ConfigParameter row in ConfigTable.ByPath.Values)
@@ -90,7 +90,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     /// <inheritdoc cref="SettingEntry.IsRewritten"/>
     public bool IsRewritten(string path) => entries.GetValueOrDefault(path)?.IsRewritten == true;
 
-    /// <summary>Any text, the empty one included.</summary>
+    /// <summary>Reads a text setting, which may be empty.</summary>
     public string Text(string path, string? orElse = null)
     {
         SettingEntry? entry = Find(path, orElse);
@@ -102,17 +102,17 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         return entry?.Text ?? "";
     }
 
-    /// <summary>A text that has no default; null if it is not given.</summary>
+    /// <summary>Reads a text setting that has no default; null if it is not given.</summary>
     public string? OptionalText(string path)
     {
         _asked.Add(path);
         return entries.ContainsKey(path) ? Text(path) : null;
     }
 
-    /// <summary>A list as one text, with commas.</summary>
+    /// <summary>Reads a list setting as one comma-separated text.</summary>
     public string ListText(string path) => Find(path, null)?.Text ?? "";
 
-    /// <summary>A text that may not be empty.</summary>
+    /// <summary>Reads a text setting that must not be empty.</summary>
     public string RequiredText(string path, string what)
     {
         string text = Text(path);
@@ -148,26 +148,26 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     /// <summary>The password itself, or the content of the file named in PATH-file.</summary>
     public string Password(string path) => Secrets.Read(path).Current;
 
-    /// <summary>on/off, yes/no or true/false.</summary>
+    /// <summary>Reads a boolean setting: on/off, yes/no or true/false.</summary>
     public bool Switch(string path, string? orElse = null) =>
         Read(path, orElse, "on or off", static (string text, out bool value) => SettingText.TrySwitch(text, out value));
 
-    /// <summary>A whole number between the limits, both included.</summary>
+    /// <summary>Reads an integer setting between inclusive limits.</summary>
     public int Whole(string path, int min, int max, string? orElse = null) =>
         Read(path, orElse, $"a whole number from {min} to {max}", (string text, out int value) =>
             int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out value) && value >= min && value <= max);
 
-    /// <summary>A TCP port; 0 only where it has a meaning (none, or choose one).</summary>
+    /// <summary>Reads a TCP port setting; 0 is allowed only where it means no port, or any free port.</summary>
     public int Port(string path, bool allowZero = false, string? orElse = null) =>
         Read(path, orElse, allowZero ? "a port from 0 to 65535" : "a port from 1 to 65535", (string text, out int value) =>
             int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out value) && value >= (allowZero ? 0 : 1) && value <= 65535);
 
-    /// <summary>A duration between the limits, both included.</summary>
+    /// <summary>Reads a duration setting between inclusive limits.</summary>
     public TimeSpan Duration(string path, TimeSpan min, TimeSpan max, string? orElse = null) =>
         Read(path, orElse, $"{SettingText.DurationForms}, from {Show(min)} to {Show(max)}", (string text, out TimeSpan value) =>
             SettingText.TryDuration(text, out value) && value >= min && value <= max);
 
-    /// <summary>A size in bytes between the limits, both included.</summary>
+    /// <summary>Reads a size setting in bytes, between inclusive limits.</summary>
     public long Bytes(string path, long min, long max, string? orElse = null) =>
         Read(path, orElse, $"{SettingText.BytesForms}, from {min} to {max} bytes", (string text, out long value) =>
             SettingText.TryBytes(text, out value) && value >= min && value <= max);
@@ -185,7 +185,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
             return true;
         });
 
-    /// <summary>One of the listed words.</summary>
+    /// <summary>Reads a setting that must be one of the listed words.</summary>
     public T Choice<T>(string path, params (string Word, T Value)[] choices) =>
         Read(path, null, "one of " + string.Join(", ", choices.Select(choice => choice.Word)), (string text, out T value) =>
         {
@@ -201,7 +201,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
             return false;
         });
 
-    /// <summary><c>host:port</c>, or null where the setting is empty.</summary>
+    /// <summary>Reads a <c>host:port</c> setting; null if the setting is empty.</summary>
     public HostPort? Endpoint(string path) =>
         Text(path).Length == 0
             ? null
@@ -230,7 +230,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
             return isSize;
         });
 
-    /// <summary>A list of non-empty texts without repetitions.</summary>
+    /// <summary>Reads a list setting of non-empty texts without repetitions.</summary>
     public IReadOnlyList<string> List(string path, string? orElse = null)
     {
         SettingEntry? entry = Find(path, orElse);
@@ -252,7 +252,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         return entry.Items;
     }
 
-    /// <summary>A list of <c>host:port</c>, or a text with commas between them.</summary>
+    /// <summary>Reads a list of <c>host:port</c> addresses, given as a list or as comma-separated text.</summary>
     public IReadOnlyList<HostPort> Endpoints(string path)
     {
         var endpoints = new List<HostPort>();

@@ -8,11 +8,11 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Settings;
 
 /// <summary>The file in a data node's directory that stores its shard assignment among <see cref="AutoShardSettings"/>.</summary>
-/// <param name="disk">The disk.</param>
-/// <param name="directory">The directory.</param>
+/// <param name="disk">The disk that holds the shard assignment file.</param>
+/// <param name="directory">The data node's own directory.</param>
 public sealed class ShardAssignmentFile(IDisk disk, string directory)
 {
-    /// <summary>The file's name.</summary>
+    /// <summary>The name of the shard assignment file.</summary>
     public const string Name = "place.json";
 
     /// <summary>
@@ -30,7 +30,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
     /// <summary>Reads the shard assignment; null: there is none.</summary>
     /// <exception cref="FormatException">The file is damaged.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
+    /// <exception cref="UnauthorizedAccessException">This user may not read the shard assignment file.</exception>
     public DeclaredShard? Read()
     {
         if (_file.Read() is not { } bytes)
@@ -61,8 +61,8 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
 
     /// <summary>Sets or removes the shard assignment. The node's data files are then out of date, and are moved aside.</summary>
     /// <param name="place">The new shard assignment; null: none.</param>
-    /// <param name="persistence">Names the data files.</param>
-    /// <exception cref="IOException">It could not be done.</exception>
+    /// <param name="persistence">The settings that name the node's data files.</param>
+    /// <exception cref="IOException">The shard assignment could not be written, or the data files could not be moved.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write the directory.</exception>
     public void Change(DeclaredShard? place, SettingValues persistence)
     {

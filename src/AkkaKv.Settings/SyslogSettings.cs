@@ -5,31 +5,31 @@ namespace AkkaKv.Settings;
 /// <summary>A syslog facility, with syslog's numbers.</summary>
 public enum SyslogFacility
 {
-    /// <summary>Any program.</summary>
+    /// <summary>The syslog facility for any user program.</summary>
     User = 1,
 
-    /// <summary>One of the eight facilities that are reserved for local use.</summary>
+    /// <summary>Syslog facility local0, one of eight that are reserved for local use.</summary>
     Local0 = 16,
 
-    /// <summary>See <see cref="Local0"/>.</summary>
+    /// <summary>Syslog facility local1, reserved for local use.</summary>
     Local1,
 
-    /// <summary>See <see cref="Local0"/>.</summary>
+    /// <summary>Syslog facility local2, reserved for local use.</summary>
     Local2,
 
-    /// <summary>See <see cref="Local0"/>.</summary>
+    /// <summary>Syslog facility local3, reserved for local use.</summary>
     Local3,
 
-    /// <summary>See <see cref="Local0"/>.</summary>
+    /// <summary>Syslog facility local4, reserved for local use.</summary>
     Local4,
 
-    /// <summary>See <see cref="Local0"/>.</summary>
+    /// <summary>Syslog facility local5, reserved for local use.</summary>
     Local5,
 
-    /// <summary>See <see cref="Local0"/>.</summary>
+    /// <summary>Syslog facility local6, reserved for local use.</summary>
     Local6,
 
-    /// <summary>See <see cref="Local0"/>.</summary>
+    /// <summary>Syslog facility local7, reserved for local use.</summary>
     Local7,
 }
 

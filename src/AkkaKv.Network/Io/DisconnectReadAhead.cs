@@ -24,8 +24,8 @@ internal sealed class DisconnectReadAhead
     private int? _last;
     private Memory<byte> _reader;
 
-    /// <param name="socket">The socket.</param>
-    /// <param name="owner">Is notified of the end of the stream, and gets the result of a receive that it requested while this one was pending.</param>
+    /// <param name="socket">The paused connection's socket.</param>
+    /// <param name="owner">The connection, which is notified of the end of the stream, and gets the result of a receive that it requested while the read-ahead was pending.</param>
     public DisconnectReadAhead(Socket socket, ISocketIoOwner owner)
     {
         _socket = socket;
@@ -51,7 +51,7 @@ internal sealed class DisconnectReadAhead
         }
     }
 
-    /// <summary>Begins to receive, unless that is under way.</summary>
+    /// <summary>Starts reading ahead from the socket, unless a receive is already running.</summary>
     public void Begin()
     {
         lock (_lock)

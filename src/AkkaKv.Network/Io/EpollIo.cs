@@ -252,7 +252,7 @@ internal sealed unsafe class EpollIo : SocketIo
         return _loop.AddWriting(descriptor) ? Pending : Failed;
     }
 
-    /// <summary>The descriptor, which stays this socket's until the handle is released.</summary>
+    /// <summary>Holds the socket's handle and gets its descriptor, which cannot be reused until the handle is released.</summary>
     private bool TryHold(out int descriptor)
     {
         descriptor = -1;
@@ -287,7 +287,7 @@ internal sealed unsafe class EpollIo : SocketIo
             var length = Math.Min(segment.Length, left);
             left -= length;
 
-            // The arrays of an output buffer never move.
+            // Taking a raw pointer is safe, because the arrays of an output buffer never move in memory.
             runs[count++] = new LinuxCalls.IoVector { Start = (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(segment.Span)), Length = (nuint)length };
             if (count == RunsMax || left == 0)
             {

@@ -153,7 +153,7 @@ public sealed unsafe class EpollLoop
 
     private static void Start(EventRound round) => SystemWorkers.Instance.RunLong("akkakv sockets", round.Run);
 
-    /// <summary>The events that one thread has fetched, and how far it has got with them.</summary>
+    /// <summary>The epoll events that one thread has fetched, and its progress in delivering them.</summary>
     private sealed class EventRound(EpollLoop loop)
     {
         private readonly byte* _events = (byte*)NativeMemory.Alloc((nuint)(EventsMax * LinuxCalls.EventSize));
@@ -199,7 +199,7 @@ public sealed unsafe class EpollLoop
                     Volatile.Read(ref Loop._owners)[descriptor]?.OnEvents(Unsafe.ReadUnaligned<uint>(current));
                 }
 
-                // Actions that these actions queue wait for the next round, so that new events are handled first.
+                // Actions queued by the end-of-round actions wait for the next round, so that new socket events are handled first.
                 for (var left = AtEnd.Count; left > 0 && !IsRelieved; left--)
                 {
                     AtEnd.Dequeue()();

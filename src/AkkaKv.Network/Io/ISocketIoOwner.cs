@@ -9,13 +9,13 @@ internal interface ISocketIoOwner
     /// <summary>The socket has become readable, after <see cref="SocketIo.Start"/> or <see cref="SocketIo.TryWait"/>.</summary>
     void OnReadable();
 
-    /// <summary>A receive that was pending has this result.</summary>
+    /// <summary>Called with the result of a pending receive.</summary>
     void OnReceived(int result);
 
     /// <summary>The socket has become writable, so a blocked send can be retried.</summary>
     void OnWritable();
 
-    /// <summary>A send that was pending has this result.</summary>
+    /// <summary>Called with the result of a pending send.</summary>
     void OnSent(int result);
 
     /// <summary>The peer has ended its stream while no receive is running. Called once.</summary>

@@ -8,7 +8,7 @@ internal static unsafe partial class LinuxCalls
     public const int Interrupted = 4;
     public const int WouldBlock = 11;
 
-    /// <summary>Neither waits nor raises SIGPIPE (MSG_DONTWAIT, MSG_NOSIGNAL).</summary>
+    /// <summary>The socket call flags that prevent blocking and SIGPIPE (MSG_DONTWAIT, MSG_NOSIGNAL).</summary>
     public const int AtOnce = 0x40 | 0x4000;
 
     public const int ControlAdd = 1;
@@ -22,7 +22,7 @@ internal static unsafe partial class LinuxCalls
     public const uint PeerHasShutDown = 0x2000;
     public const uint EdgeTriggered = 1u << 31;
 
-    /// <summary>Whether the layouts below are this system's.</summary>
+    /// <summary>Whether this system has the 64-bit Linux struct layouts that the epoll calls assume.</summary>
     public static bool AreSupported { get; } =
         OperatingSystem.IsLinux() && RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.Arm64;
 
@@ -50,14 +50,14 @@ internal static unsafe partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "sendmsg")]
     public static partial nint Send(int socket, Message* message, int flags);
 
-    /// <summary>A run of bytes (struct iovec).</summary>
+    /// <summary>A pointer and length of one buffer segment (struct iovec).</summary>
     public struct IoVector
     {
         public byte* Start;
         public nuint Length;
     }
 
-    /// <summary>Runs of bytes to send together (struct msghdr).</summary>
+    /// <summary>Buffer segments to send in one system call (struct msghdr).</summary>
     public struct Message
     {
         public void* Name;

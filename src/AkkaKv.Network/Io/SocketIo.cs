@@ -27,10 +27,10 @@ internal abstract class SocketIo
         || Environment.GetEnvironmentVariable("DOTNET_AKKAKV_PORTABLE_SOCKETS") == "1";
 
     /// <summary>Creates the fastest implementation that this system has for a socket.</summary>
-    /// <param name="socket">The socket.</param>
-    /// <param name="owner">Receives the events.</param>
-    /// <param name="isOutgoing">Whether it is an outgoing socket. .NET already watches those, so a second watch would only add cost.</param>
-    /// <param name="thread">See <see cref="ConnectedSocket.PreferredThread"/>.</param>
+    /// <param name="socket">The connected socket to send and receive on.</param>
+    /// <param name="owner">Receives the socket's events and results.</param>
+    /// <param name="isOutgoing">Whether the socket is an outgoing connection. .NET already watches outgoing sockets, so a second watch would only add cost.</param>
+    /// <param name="thread">The socket thread that should serve the socket; see <see cref="ConnectedSocket.PreferredThread"/>.</param>
     public static SocketIo Over(Socket socket, ISocketIoOwner owner, bool isOutgoing, int? thread = null) =>
         LinuxCalls.AreSupported && !IsPortable && !isOutgoing ? new EpollIo(socket, owner, thread) : new EventArgsIo(socket, owner);
 
@@ -79,6 +79,6 @@ internal abstract class SocketIo
     {
     }
 
-    /// <summary>The socket is about to be closed.</summary>
+    /// <summary>Called just before the socket is closed.</summary>
     public abstract void Stop();
 }

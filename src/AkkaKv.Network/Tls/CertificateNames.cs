@@ -10,10 +10,10 @@ public enum TlsUserField
     /// <summary>Certificates are not used for login.</summary>
     Off,
 
-    /// <summary>The subject's first common name.</summary>
+    /// <summary>The user name is the first common name of the certificate's subject.</summary>
     CN,
 
-    /// <summary>The URIs among the subject's alternative names.</summary>
+    /// <summary>The user names are the URIs among the certificate's subject alternative names.</summary>
     Uri,
 }
 
@@ -28,7 +28,7 @@ internal static class CertificateNames
     /// <summary>GeneralName's uniformResourceIdentifier (RFC 5280).</summary>
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
 
-    /// <summary>The names in the certificate's order; none if the field is missing or malformed.</summary>
+    /// <summary>Returns the user names in a certificate's field, in the certificate's order; none if the field is missing or malformed.</summary>
     public static IReadOnlyList<string> Of(X509Certificate2 certificate, TlsUserField field)
     {
         try

@@ -36,8 +36,8 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     private volatile bool _ended;
 
     /// <summary>Takes over a connected socket.</summary>
-    /// <param name="socket">The socket.</param>
-    /// <param name="isOutgoing">Whether it is an outgoing connection.</param>
+    /// <param name="socket">The connected socket that the stream takes over.</param>
+    /// <param name="isOutgoing">Whether the socket is an outgoing connection.</param>
     public SocketIoStream(Socket socket, bool isOutgoing) =>
         _io = SocketIo.Over(socket, this, isOutgoing);
 
@@ -78,11 +78,8 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Begins. True if the caller is to read, false if it must wait for the first bytes.</summary>
-    /// <param name="connection">
-    /// Is notified when the socket becomes unusable, or the peer ends its stream while no read is pending. It is passed here because an outgoing stream is
-    /// created before its connection.
-    /// </param>
+    /// <summary>Starts the stream. Returns true if the caller should read now, false if it must wait for the first bytes.</summary>
+    /// <param name="connection">The connection to notify when the socket becomes unusable, or the peer ends its stream while no read is pending. It is passed at the start because an outgoing stream is created before its connection.</param>
     /// <param name="firstArrived">Called once when the first bytes have arrived, instead of waking a reader; null: the handshake is over.</param>
     public bool Start(ISocketIoOwner connection, Action? firstArrived)
     {
@@ -277,7 +274,7 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         return SocketIo.Failed;
     }
 
-    /// <summary>0 when everything is sent, <see cref="SocketIo.Pending"/> or <see cref="SocketIo.Failed"/>.</summary>
+    /// <summary>Sends the buffered output. Returns 0 when everything is sent, or else <see cref="SocketIo.Pending"/> or <see cref="SocketIo.Failed"/>.</summary>
     private int SendAll()
     {
         while (_unsent.Length > 0)

@@ -17,13 +17,13 @@ public sealed class TlsContext
     private volatile State _state;
 
     /// <summary>Loads the files that the settings name.</summary>
-    /// <exception cref="TlsFailure">It cannot be loaded.</exception>
+    /// <exception cref="TlsFailure">A certificate, key or other TLS setting cannot be loaded.</exception>
     public TlsContext(TlsSettings settings) => _state = LoadFromDisk(settings);
 
-    /// <summary>The current settings.</summary>
+    /// <summary>The current TLS settings.</summary>
     public TlsSettings Settings => _state.Settings;
 
-    /// <summary>Whether one of the files is a pipe. A second read of it would find nothing, or block.</summary>
+    /// <summary>Whether a certificate or key file is a pipe. Reading a pipe again would find nothing, or block.</summary>
     public bool HasPipe => _state.HasPipe;
 
     /// <summary>
@@ -55,7 +55,7 @@ public sealed class TlsContext
     public event Action<string>? HandshakeFailed;
 
     /// <summary>Reloads all files, including those whose names are unchanged. After an error nothing has changed.</summary>
-    /// <exception cref="TlsFailure">It cannot be loaded.</exception>
+    /// <exception cref="TlsFailure">A certificate, key or other TLS setting cannot be loaded.</exception>
     public void Change(TlsSettings settings)
     {
         lock (_changing)
@@ -77,9 +77,9 @@ public sealed class TlsContext
     /// Takes new contents of the same files. Returns false if they hold the same certificates, or a <see cref="Change"/> has come since they were read.
     /// </summary>
     /// <param name="readFor">The <see cref="Settings"/> from before the files were read.</param>
-    /// <param name="files">The contents.</param>
-    /// <param name="now">New certificates must be valid then.</param>
-    /// <exception cref="TlsFailure">They cannot be used; everything stays as it was.</exception>
+    /// <param name="files">The new contents of the certificate and key files.</param>
+    /// <param name="now">The time at which new certificates must be valid.</param>
+    /// <exception cref="TlsFailure">The new certificate files cannot be used; the old certificates stay in use.</exception>
     public bool Reload(TlsSettings readFor, TlsFiles files, DateTimeOffset now)
     {
         lock (_changing)
@@ -117,7 +117,7 @@ public sealed class TlsContext
         _state.Server ?? throw new InvalidOperationException("A TLS port needs a certificate.");
 
     /// <summary>The options for a handshake with a server.</summary>
-    /// <param name="host">The name that was connected to.</param>
+    /// <param name="host">The host name of the server being connected to.</param>
     internal SslClientAuthenticationOptions ClientOptions(string host)
     {
         var state = _state;
@@ -137,7 +137,7 @@ public sealed class TlsContext
     }
 
     /// <summary>The options for an outgoing handshake with another node of this cluster.</summary>
-    /// <param name="isTrusted">Judges its certificate.</param>
+    /// <param name="isTrusted">Decides whether the peer's certificate is trusted.</param>
     internal SslClientAuthenticationOptions NodeClientOptions(Func<X509Certificate?, X509Chain?, bool> isTrusted) => new()
     {
         TargetHost = "",
@@ -168,7 +168,7 @@ public sealed class TlsContext
     /// clients is refused.
     /// </summary>
     /// <param name="certificate">The peer's certificate.</param>
-    /// <param name="sent">The chain that came with it; its other certificates may be needed to get to an authority.</param>
+    /// <param name="sent">The chain that the peer sent with its certificate, whose intermediate certificates may be needed to reach an authority.</param>
     internal string? FindNodeCertificateProblem(X509Certificate2 certificate, X509Chain? sent)
     {
         using var chain = new X509Chain { ChainPolicy = TrustOnly(_state.Credentials.Authorities) };

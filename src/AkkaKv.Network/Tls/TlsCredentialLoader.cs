@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>One load of <see cref="TlsCredentials"/>.</summary>
+/// <summary>Loads <see cref="TlsCredentials"/> from certificate and key files; used for a single load.</summary>
 internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
 {
     private const string Encrypted = "ENCRYPTED";
@@ -13,7 +13,7 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
     private TlsFailure? _truncation;
 
     /// <summary>Loads the files, and skips those whose setting is empty.</summary>
-    /// <exception cref="TlsFailure">One cannot be loaded.</exception>
+    /// <exception cref="TlsFailure">A certificate or key file cannot be loaded.</exception>
     public TlsCredentials Load()
     {
         var server = LoadCertificate(

@@ -10,10 +10,7 @@ namespace AkkaKv.Network.Tls;
 /// TLS over another <see cref="SocketIo"/>. A server's handshake runs on the thread pool with a timeout, before any data is received or sent; output waits for
 /// it. After that everything runs on the socket's own threads.
 /// </summary>
-/// <remarks>
-/// It uses .NET's <see cref="SslStream"/>. Calling OpenSSL directly would support more of its configuration (DH parameters, HIGH:!aNULL), but we would have to
-/// keep that code secure.
-/// </remarks>
+/// <remarks>TLS uses .NET's <see cref="SslStream"/>. Calling OpenSSL directly would support more of its configuration (DH parameters, HIGH:!aNULL), but we would have to keep that code secure.</remarks>
 internal sealed class TlsIo : SocketIo
 {
     /// <summary>Segments shorter than this are joined before they are encrypted, because each write costs a TLS record.</summary>
@@ -211,7 +208,7 @@ internal sealed class TlsIo : SocketIo
 
     private void OnArrived()
     {
-        // If it has failed, so will the receive that follows.
+        // The result of the zero-length read is ignored: if that read failed, the next receive fails too.
         Result(ref _receiving);
         _owner.OnReadable();
     }

@@ -13,7 +13,7 @@ internal static class TlsProtocols
 
     private const string DefaultCipherSuites = "TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256";
 
-    /// <summary>"TLSv1.2 TLSv1.3", in any case and order; both if it is empty.</summary>
+    /// <summary>Parses TLS versions such as "TLSv1.2 TLSv1.3", in any case and order; an empty text means both.</summary>
     /// <exception cref="TlsFailure">A version is unknown, or older than 1.2.</exception>
     public static SslProtocols Versions(string text)
     {
@@ -33,7 +33,7 @@ internal static class TlsProtocols
     }
 
     /// <summary>The suites that may be used; null for the system's own choice.</summary>
-    /// <exception cref="TlsFailure">A name is not known, or the system does not let programs choose.</exception>
+    /// <exception cref="TlsFailure">A cipher name is unknown, or the system does not let programs choose ciphers.</exception>
     public static CipherSuitesPolicy? Suites(string ciphers, string cipherSuites)
     {
         if (ciphers.Length == 0 && cipherSuites.Length == 0)

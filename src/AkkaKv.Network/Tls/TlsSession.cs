@@ -35,17 +35,17 @@ public sealed class TlsSession : IDisposable
     /// <inheritdoc cref="Io.SocketIo.CertifiedNames"/>
     internal IReadOnlyList<string> CertifiedNames { get; private set; } = [];
 
-    /// <summary>The server's end, over an accepted socket.</summary>
+    /// <summary>Creates the server side of a TLS session over an accepted socket.</summary>
     public static TlsSession Accept(Socket socket, TlsContext context) => new(socket, context, isOutgoing: false);
 
-    /// <summary>The client's end, with the handshake done.</summary>
+    /// <summary>Creates the client side of a TLS session, and completes the handshake.</summary>
     /// <param name="socket">A connected socket; it is the caller's to dispose, also after an error.</param>
-    /// <param name="host">The name that was connected to.</param>
+    /// <param name="host">The host name of the server being connected to.</param>
     /// <param name="context">Our certificate and the trusted authorities.</param>
-    /// <param name="cancellation">Ends the attempt, and the socket.</param>
+    /// <param name="cancellation">Cancels the handshake and closes the socket.</param>
     /// <exception cref="AuthenticationException">The server is not trusted, or there is no common protocol.</exception>
     /// <exception cref="IOException">The connection broke, or the server has refused our certificate.</exception>
-    /// <exception cref="OperationCanceledException">It was cancelled.</exception>
+    /// <exception cref="OperationCanceledException">The TLS handshake was cancelled.</exception>
     public static async Task<TlsSession> ConnectAsync(Socket socket, string host, TlsContext context, CancellationToken cancellation)
     {
         var session = new TlsSession(socket, context, isOutgoing: true);
@@ -83,7 +83,7 @@ public sealed class TlsSession : IDisposable
         var (options, field) = (_context.ServerOptions(), _context.Settings.AuthClientsUser);
         await Stream.AuthenticateAsServerAsync(options, CancellationToken.None).ConfigureAwait(false);
 
-        // A certificate is verified only if it was asked for.
+        // A client's certificate is verified only if the server requested it.
         if (field == TlsUserField.Off || !options.ClientCertificateRequired)
         {
             return;
@@ -95,6 +95,6 @@ public sealed class TlsSession : IDisposable
         }
     }
 
-    /// <summary>A handshake with a client did not succeed.</summary>
+    /// <summary>Reports that a TLS handshake with a client has failed.</summary>
     internal void ReportFailure(string reason) => _context.ReportFailure(reason);
 }

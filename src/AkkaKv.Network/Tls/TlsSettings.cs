@@ -3,7 +3,7 @@ namespace AkkaKv.Network.Tls;
 /// <summary>Whether clients have to show a certificate (tls-auth-clients).</summary>
 public enum TlsClientAuth
 {
-    /// <summary>They are not asked for one.</summary>
+    /// <summary>Clients are not asked for a certificate.</summary>
     No,
 
     /// <summary>A certificate is optional, but must be valid if presented.</summary>
@@ -19,7 +19,7 @@ public sealed record TlsSettings
     /// <summary>The certificate that this process shows, with the intermediate ones behind it; empty: none.</summary>
     public string CertFile { get; init; } = "";
 
-    /// <summary>Its private key.</summary>
+    /// <summary>The private key file of <see cref="CertFile"/>.</summary>
     public string KeyFile { get; init; } = "";
 
     /// <summary>The password of an encrypted key; empty: none.</summary>
@@ -31,10 +31,10 @@ public sealed record TlsSettings
     /// <summary>The certificate for outgoing links; empty: <see cref="CertFile"/>.</summary>
     public string ClientCertFile { get; init; } = "";
 
-    /// <summary>Its private key.</summary>
+    /// <summary>The private key file of <see cref="ClientCertFile"/>.</summary>
     public string ClientKeyFile { get; init; } = "";
 
-    /// <summary>The password of an encrypted key; empty: none.</summary>
+    /// <summary>The password of an encrypted <see cref="ClientKeyFile"/>; empty: none.</summary>
     public string ClientKeyPassword { get; init; } = "";
 
     /// <summary>Set if <see cref="ClientKeyPassword"/> comes from a file.</summary>
@@ -52,7 +52,7 @@ public sealed record TlsSettings
     /// <summary>The field of a client's certificate that names its user.</summary>
     public TlsUserField AuthClientsUser { get; init; }
 
-    /// <summary>Versions, as Redis writes them: "TLSv1.2 TLSv1.3"; empty: both.</summary>
+    /// <summary>The allowed TLS versions, as Redis writes them: "TLSv1.2 TLSv1.3"; empty: both.</summary>
     public string Protocols { get; init; } = "";
 
     /// <summary>Ciphers of TLS 1.2, names of OpenSSL with colons between them; empty: the system's.</summary>
@@ -70,9 +70,9 @@ public sealed record TlsSettings
     /// <summary>How long a client may take for the handshake.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The files that are named, without those in <see cref="CaDir"/>.</summary>
+    /// <summary>The configured certificate and key files, without the files in <see cref="CaDir"/>.</summary>
     public IEnumerable<string> Files => new[] { CertFile, KeyFile, ClientCertFile, ClientKeyFile, CaFile }.Where(file => file.Length > 0);
 
-    /// <summary>Whether there are authorities to trust.</summary>
+    /// <summary>Whether any trusted certificate authorities are configured.</summary>
     public bool HasAuthorities => CaFile.Length > 0 || CaDir.Length > 0;
 }

@@ -8,8 +8,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Server.Administration;
 
 /// <summary>The connections and the output of one <c>akkakv cluster</c> command.</summary>
-/// <param name="tls">The certificates; null: without TLS.</param>
-/// <param name="login">The request that logs in; empty: none.</param>
+/// <param name="tls">The TLS certificates for connections to the nodes; null: no TLS.</param>
+/// <param name="login">The words of the login command; empty: no login.</param>
 /// <param name="isDryRun">Whether to show the plan without changing anything.</param>
 /// <param name="output">Receives the lines for the operator.</param>
 internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRun, TextWriter output) : IDisposable
@@ -25,7 +25,7 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     /// <summary>Prints a line for the operator.</summary>
     public void Say(string line) => output.WriteLine(line);
 
-    /// <summary>Call between showing the plan and the first change. In a dry run it prints a note and returns false.</summary>
+    /// <summary>Whether the command may change the cluster; in a dry run, prints a note and returns false. Call it between showing the plan and the first change.</summary>
     public bool MayChange()
     {
         if (isDryRun)
@@ -37,7 +37,7 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     }
 
     /// <summary>Sends a request, and returns its reply.</summary>
-    /// <exception cref="AdminException">There is no reply, or it is an error.</exception>
+    /// <exception cref="AdminException">The node did not reply, or replied with an error.</exception>
     public async Task<RespValue> CallAsync(HostPort address, params string[] request)
     {
         using var deadline = new CancellationTokenSource(AnswerMax);

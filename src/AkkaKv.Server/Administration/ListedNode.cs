@@ -8,9 +8,9 @@ namespace AkkaKv.Server.Administration;
 /// <summary>A line of CLUSTER NODES.</summary>
 /// <param name="Id">The node's id.</param>
 /// <param name="Address">The node's announced address.</param>
-/// <param name="Flags">Its flags.</param>
-/// <param name="MasterId">The id of its shard's master, which may be its own.</param>
-/// <param name="Slots">A master's slots.</param>
+/// <param name="Flags">The node's flags in CLUSTER NODES.</param>
+/// <param name="MasterId">The id of the master of the node's shard, which may be the node itself.</param>
+/// <param name="Slots">The slots that the node serves as a master.</param>
 internal sealed record ListedNode(string Id, HostPort Address, string[] Flags, string MasterId, IReadOnlyList<SlotRange> Slots)
 {
     /// <summary>Whether this is the node that was asked.</summary>
@@ -22,14 +22,14 @@ internal sealed record ListedNode(string Id, HostPort Address, string[] Flags, s
     /// <summary>Whether the sentinels see the node as down.</summary>
     public bool IsDown => Flags.Contains("fail");
 
-    /// <summary>How many slots it has.</summary>
+    /// <summary>The number of slots that the node serves.</summary>
     public int SlotCount => Slots.Sum(range => range.Count);
 
     /// <summary>Asks a node for its list of all nodes.</summary>
     public static async Task<List<ListedNode>> AskAsync(AdminSession session, HostPort node) =>
         [.. (await session.CallAsync(node, "CLUSTER", "NODES").ConfigureAwait(false)).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
 
-    /// <summary>Asks a node for its own line.</summary>
+    /// <summary>Asks a node for its own line of CLUSTER NODES.</summary>
     public static async Task<ListedNode> AskItselfAsync(AdminSession session, HostPort node) =>
         (await AskAsync(session, node).ConfigureAwait(false)).First(one => one.IsMyself);
 
@@ -42,7 +42,7 @@ internal sealed record ListedNode(string Id, HostPort Address, string[] Flags, s
     {
         string[] words = line.Split(' ');
 
-        // An IPv6 address has no brackets here.
+        // In CLUSTER NODES an IPv6 address has no brackets.
         string address = words[1].Split('@')[0];
         int colon = address.LastIndexOf(':');
         return new ListedNode(

@@ -7,7 +7,7 @@ namespace AkkaKv.Server.Administration;
 /// <summary>Moves slots to one shard from their current owners, one owner at a time.</summary>
 internal sealed class ManualSlotMove(AdminSession session)
 {
-    /// <summary>Ends when the shard of <paramref name="node"/> has the slots.</summary>
+    /// <summary>Moves the slots, and returns once the shard of <paramref name="node"/> owns them.</summary>
     /// <exception cref="AdminException">The shard has not received all of the slots.</exception>
     public async Task RunAsync(HostPort node, IReadOnlyList<SlotRange> slots)
     {

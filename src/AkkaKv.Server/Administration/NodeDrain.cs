@@ -13,8 +13,8 @@ internal sealed class NodeDrain(AdminSession session)
     /// <summary>How long a master pauses writes for a replica to catch up, in milliseconds.</summary>
     private const string HandoverMaxMs = "5000";
 
-    /// <summary>Ends when the node can be stopped.</summary>
-    /// <param name="address">The node.</param>
+    /// <summary>Drains a data node, and returns once the node can be stopped.</summary>
+    /// <param name="address">The address of the node to drain.</param>
     /// <param name="isWholeShard">Whether to empty the node's shard even if it could run without the node.</param>
     /// <exception cref="AdminException">The node cannot be drained.</exception>
     public async Task RunAsync(HostPort address, bool isWholeShard)

@@ -8,7 +8,7 @@ namespace AkkaKv.Server.Administration;
 /// Controls automatic slot balancing. Each sentinel has its own copy of these settings, and any of them can start a move, so changes are sent to all.
 /// </summary>
 /// <param name="session">The command's connections and output.</param>
-/// <param name="sentinel">Any sentinel.</param>
+/// <param name="sentinel">The address of any sentinel of the cluster.</param>
 internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel)
 {
     private const string Balance = "balance";

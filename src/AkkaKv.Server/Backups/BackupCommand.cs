@@ -82,7 +82,7 @@ internal sealed class BackupCommand
             }
             catch (OperationCanceledException) when (run.Stop.IsCancellationRequested)
             {
-                // A signal is a follower's normal end.
+                // A stop signal is the normal end of a continuous backup.
             }
 
             return JobResults.OfStoppedFollower(run.Progress.CompleteUntilMs ?? throw new OperationCanceledException());

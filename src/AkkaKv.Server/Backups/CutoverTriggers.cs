@@ -10,7 +10,7 @@ internal sealed class CutoverTriggers : IDisposable
     private readonly PosixSignalRegistration? _signal;
     private volatile bool _hasFired;
 
-    /// <param name="request">Called on any thread.</param>
+    /// <param name="request">Requests the cutover; called on any thread.</param>
     public CutoverTriggers(Action request)
     {
         _request = request;
@@ -26,9 +26,7 @@ internal sealed class CutoverTriggers : IDisposable
     /// <summary>SIGUSR1, for which .NET has no constant.</summary>
     private static PosixSignal UserSignal1 => (PosixSignal)(OperatingSystem.IsLinux() ? 10 : 30);
 
-    /// <summary>
-    /// Logs how to ask, and reads the input. A Unix terminal is not read, because that would stop a copy that runs in the shell's background.
-    /// </summary>
+    /// <summary>Logs how to request the cutover, and reads standard input for the request. A Unix terminal is not read, because that would stop a copy that runs in the shell's background.</summary>
     public void ReadInput(ILog log)
     {
         log.Info(_signal is null ? "To cut over, type: cutover" : $"To cut over, run: kill -USR1 {Environment.ProcessId}");
@@ -54,7 +52,7 @@ internal sealed class CutoverTriggers : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // nohup makes the input unreadable. The signal still works.
+            // nohup makes standard input unreadable. SIGUSR1 can still request the cutover.
         }
     }
 

@@ -70,7 +70,7 @@ internal sealed class JobOutput(bool isJson) : ILog
 
     public void Debug(string format, params object?[] arguments)
     {
-        // These commands have no verbose mode.
+        // The backup, restore and copy commands have no verbose mode.
     }
 
     public void Info(string format, params object?[] arguments) => Log("", format, arguments);
@@ -111,7 +111,7 @@ internal sealed class JobOutput(bool isJson) : ILog
     }
 }
 
-/// <summary>How a job has ended, for people and for scripts.</summary>
+/// <summary>The result of a backup, restore or copy job, as text lines, JSON fields and an exit code.</summary>
 internal sealed record JobResult(IEnumerable<string> Lines, Func<JsonObject> Fields, int ExitCode = 0)
 {
     /// <summary>Work that follows after the result is printed.</summary>

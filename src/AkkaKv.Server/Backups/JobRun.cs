@@ -21,9 +21,9 @@ internal sealed record JobRun(ParseResult Arguments, JobEventLoop Loop, JobProgr
     private readonly FileWatcher _files = new(Loop.Machine.Disk, Loop.Machine.Workers);
 
     /// <summary>Makes a job the command's action, and adds <c>--json</c>.</summary>
-    /// <param name="command">The command.</param>
+    /// <param name="command">The command-line command that runs the job.</param>
     /// <param name="interrupted">The message for a job that a signal has ended early.</param>
-    /// <param name="job">Runs on the loop.</param>
+    /// <param name="job">The job, which runs on the event loop.</param>
     public static Command Attach(Command command, string interrupted, Func<JobRun, Task<JobResult>> job)
     {
         var json = new Option<bool>("--json") { Description = "Print progress and result as JSON, one object per line." };

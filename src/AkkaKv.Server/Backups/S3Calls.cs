@@ -10,7 +10,7 @@ namespace AkkaKv.Server.Backups;
 /// <summary>Makes calls to one bucket on the thread pool, with a time limit, and turns their failures into <see cref="BackupException"/>s.</summary>
 internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeSpan timeout) : IDisposable
 {
-    /// <summary>A slower transfer counts as frozen.</summary>
+    /// <summary>The lowest S3 transfer rate, in bytes per millisecond; a slower transfer counts as stalled.</summary>
     private const int BytesPerMsMin = 64;
 
     private readonly Lazy<AmazonS3Client> _client = new(connect, LazyThreadSafetyMode.PublicationOnly);

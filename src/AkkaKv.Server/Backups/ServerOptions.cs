@@ -8,7 +8,7 @@ using AkkaKv.Server.CommandLine;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary><c>--from</c> or <c>--to</c>, with that side's login and TLS.</summary>
+/// <summary>The option <c>--from</c> or <c>--to</c>, with the login and TLS options for that server.</summary>
 internal sealed class ServerOptions
 {
     private const string PasswordVariable = "REDISCLI_AUTH";
@@ -44,7 +44,7 @@ internal sealed class ServerOptions
 
     public ServerAccess Read(ParseResult parsed)
     {
-        // The error does not echo the text, because a URL may hold a password.
+        // The error does not echo the address, because a URL may hold a password.
         if (parsed.GetValue(_address) is not { } text || text.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(text, out var address))
         {
             throw new BackupException(BackupFailureKind.Usage, $"{_address.Name} needs HOST:PORT, such as 127.0.0.1:6379");

@@ -7,7 +7,7 @@ namespace AkkaKv.Server.Backups;
 /// <summary>Times and durations on the command line.</summary>
 internal static class TimeText
 {
-    /// <summary>A smaller Unix time is in seconds: as milliseconds it would lie before 1974.</summary>
+    /// <summary>A Unix time below this limit is read as seconds, because as milliseconds it would lie before 1974.</summary>
     private const long UnixSecondsMax = 100_000_000_000;
 
     private const long DayMs = 86_400_000;
@@ -30,7 +30,7 @@ internal static class TimeText
             : null;
     }
 
-    /// <summary>Milliseconds, or null. Unlike in HOCON only 0 needs no unit, since a retention of "7" must not mean 7 ms.</summary>
+    /// <summary>Parses a duration into milliseconds; null if it is invalid. Unlike in HOCON only 0 needs no unit, since a retention of "7" must not mean 7 ms.</summary>
     public static long? ParseDuration(string text)
     {
         var unit = text.AsSpan().TrimStart("0123456789.");
@@ -41,7 +41,7 @@ internal static class TimeText
             : null;
     }
 
-    /// <summary>The milliseconds of an option; null if it has no value.</summary>
+    /// <summary>Reads a duration option in milliseconds; null if the option has no value.</summary>
     public static long? ReadDuration(ParseResult parsed, Option<string?> option) => parsed.GetValue(option) is { } text
         ? ParseDuration(text) ?? throw new BackupException(
             BackupFailureKind.Usage, $"{option.Name}: expected a duration such as 10ms, 30s, 5m, 12h or 7d, found '{text}'")

@@ -7,7 +7,7 @@ namespace AkkaKv.Server.CommandLine;
 /// <summary><c>akkakv check FILE…</c>: prints the effective configuration, or what is wrong with it.</summary>
 internal static class CheckCommand
 {
-    /// <summary>Describes the command.</summary>
+    /// <summary>Creates the <c>akkakv check</c> command.</summary>
     public static Command Create()
     {
         var options = new ConfigurationOptions();

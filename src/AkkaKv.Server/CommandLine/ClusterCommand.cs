@@ -53,7 +53,7 @@ internal sealed class ClusterCommand
         SlotBalanceControl Balance(AdminSession session, ParseResult parsed) => new(session, parsed.GetValue(sentinel));
     }
 
-    /// <summary>Describes the command.</summary>
+    /// <summary>Creates the <c>akkakv cluster</c> command.</summary>
     public static Command Create() => new ClusterCommand()._command;
 
     private void Add(Command command, Func<AdminSession, ParseResult, Task> run)

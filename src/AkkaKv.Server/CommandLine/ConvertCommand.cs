@@ -25,7 +25,7 @@ internal static class ConvertCommand
         ["valkey-9"] = Dialect.Valkey9,
     };
 
-    /// <summary>Describes the command.</summary>
+    /// <summary>Creates the <c>akkakv convert</c> command.</summary>
     public static Command Create()
     {
         var source = new Argument<string>("SOURCE") { Description = "An RDB file, as SAVE or redis-cli --rdb writes it." };

@@ -3,10 +3,10 @@ namespace AkkaKv.Server.CommandLine;
 /// <summary>The exit codes of the process.</summary>
 internal static class ExitCodes
 {
-    /// <summary>Done, or stopped as asked.</summary>
+    /// <summary>The command finished, or the process stopped on request.</summary>
     public const int Ok = 0;
 
-    /// <summary>Could not start, or stopped by an error.</summary>
+    /// <summary>The process could not start, or an error stopped it.</summary>
     public const int Failed = 1;
 
     /// <summary>The command line or the configuration is wrong; nothing was started.</summary>

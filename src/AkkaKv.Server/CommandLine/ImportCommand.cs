@@ -8,7 +8,7 @@ namespace AkkaKv.Server.CommandLine;
 /// <summary><c>akkakv import FILE</c>: prints a redis.conf or sentinel.conf as HOCON, and lists the directives that have no equivalent.</summary>
 internal static class ImportCommand
 {
-    /// <summary>Describes the command.</summary>
+    /// <summary>Creates the <c>akkakv import</c> command.</summary>
     public static Command Create()
     {
         var file = new Argument<string>("FILE") { Description = "A redis.conf or sentinel.conf." };

@@ -6,7 +6,7 @@ namespace AkkaKv.Server.CommandLine;
 /// <summary><c>akkakv local</c>, which is also <c>akkakv</c> alone: a whole topology on this machine.</summary>
 internal static class LocalCommand
 {
-    /// <summary>Describes the command, and makes the root command do the same.</summary>
+    /// <summary>Creates the <c>akkakv local</c> command, and makes it the root command's default action.</summary>
     public static Command Create(RootCommand root)
     {
         var command = new Command("local", "Start a master, replicas, sentinels and a router on this machine, as processes of their own.");

@@ -10,7 +10,7 @@ namespace AkkaKv.Server.CommandLine;
 /// </summary>
 internal static class NodeCommand
 {
-    /// <summary>Describes the command.</summary>
+    /// <summary>Creates the <c>akkakv node</c> command.</summary>
     public static Command Create()
     {
         var options = new ConfigurationOptions();
@@ -34,7 +34,7 @@ internal static class NodeCommand
 
     /// <summary>Runs a node, and returns the process's exit code.</summary>
     /// <param name="load">Reads the configuration; returns null if it is wrong, after reporting why.</param>
-    /// <param name="endWithInput">Whether it stops when standard input ends.</param>
+    /// <param name="endWithInput">Whether the node stops when standard input ends.</param>
     public static async Task<int> ServeAsync(Func<LoadedConfiguration?> load, bool endWithInput)
     {
         ThreadPoolWarmUp.FillPool();

@@ -13,7 +13,7 @@ internal static class PingCommand
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    /// <summary>Describes the command.</summary>
+    /// <summary>Creates the <c>akkakv ping</c> command.</summary>
     public static Command Create()
     {
         var address = new Argument<string>("HOST:PORT") { Description = "A RESP port." };
@@ -38,7 +38,7 @@ internal static class PingCommand
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         try
         {
-            // The look-up of the name and the connection have limits of their own.
+            // The host name lookup and the connection attempt have their own timeouts.
             using RespClient client = await RespClient.ConnectAsync(target, tls, cancel).ConfigureAwait(false);
             deadline.CancelAfter(Patience);
             RespValue reply = await client.CallAsync(deadline.Token, "PING").ConfigureAwait(false);

@@ -12,7 +12,7 @@ internal sealed class TlsOptions
     private readonly Option<string?> _keyFile;
 
     /// <summary>Adds the TLS options to a command and its subcommands.</summary>
-    /// <param name="command">The command.</param>
+    /// <param name="command">The command that gets the TLS options.</param>
     /// <param name="prefix">The start of each option's name.</param>
     public TlsOptions(Command command, string prefix = "--")
     {
@@ -59,7 +59,7 @@ internal sealed class TlsOptions
         }
     }
 
-    /// <summary>Whether a certificate or key is named.</summary>
+    /// <summary>Whether the command line names a certificate or key file.</summary>
     public bool HasCertificate(ParseResult parsed) => (parsed.GetValue(_certFile) ?? parsed.GetValue(_keyFile)) is not null;
 
     private static Option<string?> File(string name, string description) => new(name) { Description = description, HelpName = "file", Recursive = true };

@@ -10,7 +10,7 @@ namespace AkkaKv.Server.Health;
 
 /// <summary>Fetches the status from one address and connects to no other, so a forwarded port is enough.</summary>
 /// <param name="tls">The certificates for a RESP port; null: without TLS.</param>
-/// <param name="login">The request that logs in; empty: none.</param>
+/// <param name="login">The words of the login command; empty: no login.</param>
 internal sealed class StatusClient(TlsContext? tls, string[] login)
 {
     private const int DocumentBytesMax = 64 * 1024 * 1024;
@@ -25,7 +25,7 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
         var url = Uri.TryCreate(address, UriKind.Absolute, out var parsed) && parsed is { Scheme: "http" or "https", UserInfo: "" } ? parsed : null;
         HostPort port = default;
 
-        // The error does not echo the text, because a URL may hold a password.
+        // The error does not echo the address, because a URL may hold a password.
         if (url is null && (address.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(address, out port)))
         {
             throw new AdminException("ADDRESS: expected host:port, such as 127.0.0.1:7000, or an HTTP URL without a login");

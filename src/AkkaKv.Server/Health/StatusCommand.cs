@@ -9,7 +9,7 @@ namespace AkkaKv.Server.Health;
 /// <summary><c>akkakv status ADDRESS</c>: the cluster on one screen. The exit code is its <see cref="HealthLevel"/>, or <see cref="Unknown"/>.</summary>
 internal sealed class StatusCommand
 {
-    /// <summary>The command's name.</summary>
+    /// <summary>The name of the <c>akkakv status</c> command.</summary>
     public const string Name = "status";
 
     /// <summary>The exit code when there is no status, for whatever reason.</summary>
@@ -56,7 +56,7 @@ internal sealed class StatusCommand
         });
     }
 
-    /// <summary>Describes the command.</summary>
+    /// <summary>Creates the <c>akkakv status</c> command.</summary>
     public static Command Create() => new StatusCommand()._command;
 
     private async Task<int> RunAsync(ParseResult parsed)

@@ -7,7 +7,7 @@ namespace AkkaKv.Server.Health;
 
 /// <summary>A status as text: the problems first, then as many shards as fit on the screen, the worst first.</summary>
 /// <param name="status">The status to show.</param>
-/// <param name="showsAll">Whether nothing is folded or shortened.</param>
+/// <param name="showsAll">Whether to show the whole status, without folding or shortening anything.</param>
 /// <param name="width">The column at which paragraphs are wrapped.</param>
 internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
 {

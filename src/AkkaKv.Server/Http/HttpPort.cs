@@ -21,11 +21,11 @@ internal sealed class HttpPort : IDisposable
     private readonly IReadOnlyList<TcpAcceptor> _acceptors;
     private int _connections;
 
-    /// <summary>Opens the port.</summary>
+    /// <summary>Opens the HTTP port.</summary>
     /// <param name="host">The address to listen on, as settings write it.</param>
-    /// <param name="port">The port.</param>
+    /// <param name="port">The TCP port to listen on.</param>
     /// <param name="answer">Answers the request for a path.</param>
-    /// <exception cref="SocketException">The address is in use or not ours.</exception>
+    /// <exception cref="SocketException">The address is in use, or does not belong to this machine.</exception>
     public HttpPort(string host, int port, Func<string, Task<HttpResponse>> answer)
     {
         _answer = answer;
@@ -36,7 +36,7 @@ internal sealed class HttpPort : IDisposable
         }
     }
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>The address and port that the HTTP server listens on.</summary>
     public IPEndPoint EndPoint => _acceptors[0].LocalEndPoint;
 
     /// <inheritdoc/>

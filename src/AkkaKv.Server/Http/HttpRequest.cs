@@ -17,7 +17,7 @@ internal enum HttpReadStatus
 }
 
 /// <summary>The parts of an HTTP/1.x request that a read-only server needs.</summary>
-/// <param name="Method">GET, HEAD, …</param>
+/// <param name="Method">The HTTP method, such as GET or HEAD.</param>
 /// <param name="Path">The path without its query.</param>
 /// <param name="KeepsAlive">The client may send another request on the same connection.</param>
 internal readonly record struct HttpRequest(string Method, string Path, bool KeepsAlive)
@@ -29,8 +29,8 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
 
     /// <summary>Parses the request at the start of the received bytes.</summary>
     /// <param name="received">The received bytes.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="length">How many bytes it took.</param>
+    /// <param name="request">The parsed HTTP request.</param>
+    /// <param name="length">The length of the parsed request in bytes.</param>
     public static HttpReadStatus TryRead(ReadOnlySpan<byte> received, out HttpRequest request, out int length)
     {
         request = default;

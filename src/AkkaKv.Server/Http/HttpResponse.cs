@@ -4,14 +4,14 @@ using System.Text;
 namespace AkkaKv.Server.Http;
 
 /// <summary>An HTTP response.</summary>
-/// <param name="Status">The status code.</param>
+/// <param name="Status">The HTTP status code.</param>
 /// <param name="ContentType">The body's media type.</param>
-/// <param name="Body">The body.</param>
+/// <param name="Body">The bytes of the response body.</param>
 internal sealed record HttpResponse(int Status, string ContentType, byte[] Body)
 {
     private const string PlainText = "text/plain; charset=utf-8";
 
-    /// <summary>A line of text.</summary>
+    /// <summary>Creates a plain-text response of one line.</summary>
     public static HttpResponse Text(int status, string text) => new(status, PlainText, Encoding.UTF8.GetBytes(text + "\n"));
 
     /// <summary>Encodes the response. Its headers forbid caching, loading from other origins, and framing.</summary>

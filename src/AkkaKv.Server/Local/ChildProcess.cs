@@ -32,16 +32,16 @@ internal sealed class ChildProcess : IDisposable
     /// <summary>The process's role and configuration.</summary>
     public PlannedProcess Plan { get; }
 
-    /// <summary>Its process id.</summary>
+    /// <summary>The child's process id.</summary>
     public int Id => _process.Id;
 
-    /// <summary>The file that its standard output goes to; standard error goes to the same name with <c>.errors</c>.</summary>
+    /// <summary>The file for the child's standard output; standard error goes to the same name with <c>.errors</c>.</summary>
     public string LogFile { get; }
 
-    /// <summary>How many lines it has written.</summary>
+    /// <summary>The number of log lines that the child process has written.</summary>
     public long Lines => Interlocked.Read(ref _lines);
 
-    /// <summary>The processor time that it has used; zero once it has ended.</summary>
+    /// <summary>The processor time that the child process has used; zero once the process has ended.</summary>
     public TimeSpan ProcessorTime
     {
         get
@@ -58,13 +58,13 @@ internal sealed class ChildProcess : IDisposable
         }
     }
 
-    /// <summary>True once it has ended.</summary>
+    /// <summary>Whether the child process has ended.</summary>
     public bool HasEnded => _process.HasExited;
 
-    /// <summary>Completes when it has ended.</summary>
+    /// <summary>Completes when the child process has ended.</summary>
     public Task Ended => _process.WaitForExitAsync();
 
-    /// <summary>How it ended, for people.</summary>
+    /// <summary>A readable description of how the child process ended.</summary>
     public string Ending => _process.ExitCode switch
     {
         0 => "has stopped",
@@ -75,10 +75,10 @@ internal sealed class ChildProcess : IDisposable
 
     /// <summary>Starts a process with the configuration file <paramref name="file"/>.</summary>
     /// <param name="plan">The process's role and configuration.</param>
-    /// <param name="file">Its configuration, already written.</param>
+    /// <param name="file">The path of the process's configuration file, which is already written.</param>
     /// <param name="options">Settings for every process, and where the logs go.</param>
-    /// <param name="logFile">The file to write its log to.</param>
-    /// <param name="echo">Gets every line of its log too.</param>
+    /// <param name="logFile">The file that receives the process's log.</param>
+    /// <param name="echo">An optional callback that also receives each log line of the process.</param>
     public static ChildProcess Start(PlannedProcess plan, string file, LocalOptions options, string logFile, Action<string>? echo)
     {
         bool isOneOfMany = options.Slowdown > 1 && plan.Role is LocalRole.Master or LocalRole.Replica;
@@ -92,7 +92,7 @@ internal sealed class ChildProcess : IDisposable
 
         info.Environment.Remove(SystemdNotifier.Variable);
         ThreadPoolWarmUp.KeepCompiler(info.Environment);
-        // Without this, each node would recompile its idle code paths, which takes longer than its start.
+        // Turn off tiered compilation; otherwise each node would recompile its idle code paths, which takes longer than its start.
         if (isOneOfMany)
         {
             info.Environment.TryAdd("DOTNET_TieredCompilation", "0");
@@ -108,11 +108,11 @@ internal sealed class ChildProcess : IDisposable
         return new ChildProcess(plan, process, logFile, echo);
     }
 
-    /// <summary>The arguments that start such a process again.</summary>
+    /// <summary>The command-line arguments that start a child process with the given configuration file.</summary>
     public static IEnumerable<string> Arguments(string file, LocalOptions options) =>
         ["node", file, .. options.Sets.SelectMany(set => new[] { "--set", set })];
 
-    /// <summary>Asks it to stop; it is killed if it does not within <paramref name="patience"/>. False if it had to be killed.</summary>
+    /// <summary>Asks the child process to stop, and kills it after <paramref name="patience"/>. Returns false if the process had to be killed.</summary>
     public async Task<bool> StopAsync(TimeSpan patience)
     {
         using var deadline = new CancellationTokenSource(patience);
@@ -131,7 +131,7 @@ internal sealed class ChildProcess : IDisposable
         }
     }
 
-    /// <summary>The last lines of its output, for the report of a failed start.</summary>
+    /// <summary>The last lines of the child process's output, for the report of a failed start.</summary>
     public async Task<IEnumerable<string>> LastLinesAsync(int count)
     {
         await _logs.ConfigureAwait(false);

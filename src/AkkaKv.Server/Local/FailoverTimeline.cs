@@ -29,8 +29,8 @@ internal sealed class FailoverTimeline
     }
 
     /// <summary>Takes one event; returns the lines to show when it completes a failover, else null.</summary>
-    /// <param name="nowMs">When it arrived.</param>
-    /// <param name="name">The event, which is its channel: <c>+sdown</c>.</param>
+    /// <param name="nowMs">When the sentinel's event arrived, in monotonic milliseconds.</param>
+    /// <param name="name">The event's name, which is its Pub/Sub channel, such as <c>+sdown</c>.</param>
     /// <param name="payload">The event's text: <c>master mymaster 127.0.0.1 7001</c>; for +switch-master: name, old address, new address.</param>
     public string? Observe(long nowMs, string name, string payload)
     {

@@ -22,16 +22,16 @@ internal sealed class LocalCertificates
         KeyFile = Path.Combine(directory, "node.key");
     }
 
-    /// <summary>The authority.</summary>
+    /// <summary>The file with the generated authority's certificate.</summary>
     public string CaFile { get; }
 
     /// <summary>The certificate for 127.0.0.1 and localhost.</summary>
     public string CertFile { get; }
 
-    /// <summary>Its key.</summary>
+    /// <summary>The private key file of <see cref="CertFile"/>.</summary>
     public string KeyFile { get; }
 
-    /// <summary>The settings in HOCON, for every process.</summary>
+    /// <summary>The TLS settings in HOCON, for every process of the local topology.</summary>
     public string Hocon => $"tls {{ ca-file = {HoconText.Quote(CaFile)}, cert-file = {HoconText.Quote(CertFile)}, key-file = {HoconText.Quote(KeyFile)} }}";
 
     /// <summary>The options that redis-cli needs to connect.</summary>

@@ -5,7 +5,7 @@ namespace AkkaKv.Server.Local;
 /// <summary>The output of a local topology: colours and a spinner on a terminal, plain lines otherwise.</summary>
 internal abstract class LocalConsole
 {
-    /// <summary>The screen that fits standard output.</summary>
+    /// <summary>Creates the console for standard output: plain if output is redirected, otherwise for a terminal.</summary>
     public static LocalConsole ForOutput() => Console.IsOutputRedirected ? new PlainScreen() : new TerminalScreen();
 
     /// <summary>Runs the start of the topology; <paramref name="start"/> gets a callback for progress lines.</summary>
@@ -17,7 +17,7 @@ internal abstract class LocalConsole
     /// <summary>Prints a warning.</summary>
     public abstract void Warn(string line);
 
-    /// <summary>A table with a header row.</summary>
+    /// <summary>Prints a table with a header row.</summary>
     public abstract void Table(IReadOnlyList<string[]> rows);
 
     private sealed class PlainScreen : LocalConsole

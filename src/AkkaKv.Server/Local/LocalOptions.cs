@@ -7,7 +7,7 @@ namespace AkkaKv.Server.Local;
 /// <param name="DataDir">Directory for configuration, learned state and logs; null: a temporary one that is removed at the end.</param>
 /// <param name="Sets">Settings for every process, in the form of --set.</param>
 /// <param name="Verbose">Show the log lines of all processes.</param>
-/// <param name="Tls">TLS on all ports and links, by certificates made for it, and no plain ports.</param>
+/// <param name="Tls">Whether all ports and links use TLS, with generated certificates and no plain ports.</param>
 internal sealed record LocalOptions(int BasePort, int Replicas, int Sentinels, string? DataDir, IReadOnlyList<string> Sets, bool Verbose, bool Tls = false)
 {
     /// <summary>Number of masters, each with <see cref="Replicas"/>; with more than one they share the keys.</summary>
@@ -40,10 +40,10 @@ internal sealed record LocalOptions(int BasePort, int Replicas, int Sentinels, s
     /// <summary>The largest base port for a number of shards, so that the last HTTP port is still valid.</summary>
     public static int BasePortMaxOf(int shards) => BasePortMax - ((shards - 1) * ShardOffset);
 
-    /// <summary>Data nodes take the ports from base + 1, below those of the sentinels at base + 11.</summary>
+    /// <summary>The most replicas per master: data nodes take the ports from base + 1, below the sentinels' ports at base + 11.</summary>
     public const int ReplicasMax = 9;
 
-    /// <summary>Sentinels take the ports from base + 11, below the remoting ports at base + 20.</summary>
+    /// <summary>The most sentinels: they take the ports from base + 11, below the remoting ports at base + 20.</summary>
     public const int SentinelsMax = 9;
 
     /// <summary>Distance from a process's port to its remoting port.</summary>

@@ -16,20 +16,20 @@ internal enum LocalRole
     /// <summary>A data node that starts as replica.</summary>
     Replica,
 
-    /// <summary>A sentinel.</summary>
+    /// <summary>A sentinel of the local topology.</summary>
     Sentinel,
 
-    /// <summary>The router.</summary>
+    /// <summary>The router of the local topology.</summary>
     Router,
 }
 
 /// <summary>One process of the local topology.</summary>
-/// <param name="Role">Its initial role.</param>
-/// <param name="Name">Its name in the cluster.</param>
-/// <param name="Address">Its RESP port.</param>
-/// <param name="RemotingPort">Its port in the cluster.</param>
-/// <param name="HttpPort">Its HTTP port.</param>
-/// <param name="Hocon">Its configuration file.</param>
+/// <param name="Role">The process's initial role.</param>
+/// <param name="Name">The process's name in the cluster.</param>
+/// <param name="Address">The address of the process's RESP port.</param>
+/// <param name="RemotingPort">The process's Akka remoting port.</param>
+/// <param name="HttpPort">The process's HTTP port.</param>
+/// <param name="Hocon">The text of the process's configuration file.</param>
 internal sealed record PlannedProcess(LocalRole Role, string Name, HostPort Address, int RemotingPort, int HttpPort, string Hocon);
 
 /// <summary>The processes of a local topology, with their ports and configurations.</summary>
@@ -49,10 +49,10 @@ internal sealed class LocalPlan
     /// <summary>All processes, in the order in which they are shown.</summary>
     public required IReadOnlyList<PlannedProcess> Processes { get; init; }
 
-    /// <summary>The certificates; null without TLS.</summary>
+    /// <summary>The local topology's certificate files; null without TLS.</summary>
     public LocalCertificates? Certificates { get; private init; }
 
-    /// <summary>For connections to the processes; null without TLS.</summary>
+    /// <summary>The TLS context for connections to the topology's processes; null without TLS.</summary>
     public TlsContext? Tls { get; private init; }
 
     /// <summary>The password of each process's port, which --set may have given it.</summary>
@@ -64,7 +64,7 @@ internal sealed class LocalPlan
     /// <summary>The sentinels' addresses.</summary>
     public IEnumerable<HostPort> Sentinels => Processes.Where(process => process.Role == LocalRole.Sentinel).Select(process => process.Address);
 
-    /// <summary>The page that shows the topology.</summary>
+    /// <summary>The HTTP address of the status page that shows the topology.</summary>
     public HostPort Page => new(Host, Processes.Single(process => process.Role == LocalRole.Router).HttpPort);
 
     /// <summary>The number of replicas of each master.</summary>

@@ -20,7 +20,7 @@ internal static class OwnExecutable
         return info;
     }
 
-    /// <summary>The line that a user types into a shell.</summary>
+    /// <summary>Formats the shell command that runs this executable with the given arguments.</summary>
     public static string ShellLine(IEnumerable<string> arguments) => string.Join(' ', Command.Concat(arguments).Select(Quote));
 
     private static string[] Find()

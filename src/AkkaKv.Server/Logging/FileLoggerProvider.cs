@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace AkkaKv.Server.Logging;
 
-/// <summary>Writes log lines to a file. As in Redis, it is opened for each line, so log rotation needs no signal.</summary>
+/// <summary>Writes log lines to a file. As in Redis, the file is opened for each line, so log rotation needs no signal.</summary>
 internal sealed class FileLoggerProvider(string path, ConsoleFormatter formatter) : ILoggerProvider
 {
     private readonly Lock _gate = new();

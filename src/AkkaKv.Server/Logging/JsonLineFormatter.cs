@@ -41,7 +41,7 @@ internal sealed class JsonLineFormatter() : ConsoleFormatter(FormatterName)
         output.Write('\n');
     }
 
-    /// <summary>The words of akkakv.log.level.</summary>
+    /// <summary>The name of a log level as akkakv.log.level spells it.</summary>
     private static string Word(LogLevel level) => level switch
     {
         LogLevel.Trace or LogLevel.Debug => "debug",

@@ -62,7 +62,7 @@ internal static class NodeLogging
     private static ConsoleLoggerProvider ForConsole(ConsoleFormatter formatter) =>
         new(new FixedOptions(new ConsoleLoggerOptions { FormatterName = formatter.Name }), [formatter]);
 
-    /// <summary>Options that never change.</summary>
+    /// <summary>Console logger options that never change.</summary>
     private sealed class FixedOptions(ConsoleLoggerOptions value) : IOptionsMonitor<ConsoleLoggerOptions>
     {
         public ConsoleLoggerOptions CurrentValue => value;

@@ -23,9 +23,9 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
     }
 
     /// <summary>Opens the system's log.</summary>
-    /// <param name="settings">The name and facility of our lines.</param>
+    /// <param name="settings">The program name and facility for the syslog lines.</param>
     /// <param name="problem">A warning if syslog is unavailable; otherwise null.</param>
-    /// <returns>Null if this system has no such log.</returns>
+    /// <returns>The logger provider; null if this system has no syslog.</returns>
     public static SyslogLoggerProvider? Create(SyslogSettings settings, out string? problem)
     {
         problem = OperatingSystem.IsWindows() ? "This system has no syslog: the log goes only to standard output or the log file"

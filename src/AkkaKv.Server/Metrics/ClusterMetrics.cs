@@ -5,7 +5,7 @@ namespace AkkaKv.Server.Metrics;
 /// <summary>The health of the cluster, which each sentinel exports.</summary>
 internal static class ClusterMetrics
 {
-    /// <summary>The text that Prometheus reads.</summary>
+    /// <summary>Formats the cluster's health as Prometheus metrics.</summary>
     public static string Write(ClusterStatus status)
     {
         var text = new PrometheusText();

@@ -11,7 +11,7 @@ internal static class InfoMetrics
     private const string KeysHelp = "Keys by database";
     private const string ExpiringHelp = "Keys with an expiry by database";
 
-    /// <summary>Fields whose metric is called like the field.</summary>
+    /// <summary>The INFO fields whose metric has the same name as the field.</summary>
     private static readonly HashSet<string> SameName = new(StringComparer.Ordinal)
     {
         "uptime_in_seconds", "process_id", "hz", "configured_hz",

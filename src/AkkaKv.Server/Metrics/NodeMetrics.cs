@@ -7,7 +7,7 @@ namespace AkkaKv.Server.Metrics;
 /// <summary>The metrics of a node, from the report that its roles gave.</summary>
 internal static class NodeMetrics
 {
-    /// <summary>The text that Prometheus reads.</summary>
+    /// <summary>Formats a node's metrics as Prometheus text.</summary>
     /// <param name="report">The report of the node's roles.</param>
     /// <param name="databases">How many databases a data node has.</param>
     public static string Write(NodeReport report, int databases)

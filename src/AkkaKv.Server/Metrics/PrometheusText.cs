@@ -12,11 +12,11 @@ internal sealed class PrometheusText
     private readonly Dictionary<string, StringBuilder> _samples = new(StringComparer.Ordinal);
     private readonly List<(string Name, string Type, string Help)> _families = [];
 
-    /// <summary>A value that goes up and down.</summary>
+    /// <summary>Adds a gauge: a metric whose value goes up and down.</summary>
     public void Gauge(string name, string help, double value, params ReadOnlySpan<(string Name, string Value)> labels) =>
         Add(Family(name, "gauge", help), name, value, labels);
 
-    /// <summary>A value that only grows while the process lives.</summary>
+    /// <summary>Adds a counter: a metric whose value only grows while the process lives.</summary>
     public void Counter(string name, string help, double value, params ReadOnlySpan<(string Name, string Value)> labels) =>
         Add(Family(name, "counter", help), name, value, labels);
 
@@ -35,7 +35,7 @@ internal sealed class PrometheusText
     }
 
     /// <summary>Adds a histogram.</summary>
-    /// <param name="name">Its name.</param>
+    /// <param name="name">The histogram's metric name.</param>
     /// <param name="help">The metric's description.</param>
     /// <param name="counts">How many values fell into each bucket, not cumulative.</param>
     /// <param name="boundOf">The upper bound of a bucket. The last one has none.</param>

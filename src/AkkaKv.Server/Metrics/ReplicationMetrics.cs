@@ -22,7 +22,7 @@ internal static class ReplicationMetrics
 
         foreach ((_, string name, string value) in info.Lines)
         {
-            // slave0:ip=10.0.0.6,port=6379,state=online,offset=1234,lag=0
+            // A replica's INFO line looks like: slave0:ip=10.0.0.6,port=6379,state=online,offset=1234,lag=0
             if (!name.StartsWith("slave", StringComparison.Ordinal) || !char.IsAsciiDigit(name[^1]) || !value.StartsWith("ip=", StringComparison.Ordinal))
             {
                 continue;

@@ -17,7 +17,7 @@ namespace AkkaKv.Server.Operations;
 internal static class OperationsPort
 {
     /// <summary>Opens the port of a node, which need not have started yet; null if its settings have none.</summary>
-    /// <exception cref="NodeStartException">It cannot be opened.</exception>
+    /// <exception cref="NodeStartException">The HTTP port cannot be opened.</exception>
     public static HttpPort? Open(NodeSettings settings, NodeQueries node)
     {
         HttpSettings http = settings.Http;

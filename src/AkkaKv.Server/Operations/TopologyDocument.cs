@@ -8,7 +8,7 @@ namespace AkkaKv.Server.Operations;
 /// <summary>The JSON of /topology: the node itself, its replication links, and each sentinel's view of the cluster. It contains no secrets.</summary>
 internal static class TopologyDocument
 {
-    /// <summary>Writes the document.</summary>
+    /// <summary>Writes the JSON document of /topology.</summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="report">The node's current state.</param>
     /// <param name="sentinels">Each sentinel's view, as a JSON object.</param>

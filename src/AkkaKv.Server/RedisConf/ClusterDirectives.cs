@@ -20,7 +20,7 @@ internal sealed class ClusterDirectives(TranslatedSettings settings)
     }
 
     /// <summary>Adds the resulting settings, if cluster mode is enabled.</summary>
-    /// <param name="port">The port of the clients.</param>
+    /// <param name="port">The node's port for clients.</param>
     public void End(int port)
     {
         if (!_lines.TryGetValue("cluster-enabled", out var enabled) || !enabled.Words[0].Equals("yes", StringComparison.OrdinalIgnoreCase))

@@ -11,7 +11,7 @@ internal sealed class RedisCommandLine
 {
     private readonly StringBuilder _options = new();
 
-    /// <summary>Parses the arguments.</summary>
+    /// <summary>Parses the command-line arguments of redis-server or redis-sentinel.</summary>
     public RedisCommandLine(IReadOnlyList<string> arguments)
     {
         int first = 0;

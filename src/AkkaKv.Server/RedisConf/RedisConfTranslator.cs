@@ -5,9 +5,9 @@ namespace AkkaKv.Server.RedisConf;
 /// <summary>Translates the directives of a redis.conf or sentinel.conf into settings.</summary>
 internal static class RedisConfTranslator
 {
-    /// <summary>Translates all directives.</summary>
-    /// <param name="directives">The lines.</param>
-    /// <param name="isSentinel">Whether they are a sentinel's.</param>
+    /// <summary>Translates all directives of a Redis configuration into settings.</summary>
+    /// <param name="directives">The directives of the redis.conf or sentinel.conf.</param>
+    /// <param name="isSentinel">Whether the directives configure a sentinel.</param>
     /// <param name="isForThisProcess">Whether this process will run with the settings, rather than only print them.</param>
     public static TranslatedSettings Translate(IEnumerable<RedisDirective> directives, bool isSentinel, bool isForThisProcess = false)
     {
@@ -19,7 +19,7 @@ internal static class RedisConfTranslator
         {
             foreach (RedisDirective directive in directives)
             {
-                // Without arguments it is the --sentinel option, which only selects the mode.
+                // A sentinel directive without arguments is the --sentinel option, which only selects the mode.
                 if (directive is { Name: "sentinel", Words.Count: 0 })
                 {
                     continue;

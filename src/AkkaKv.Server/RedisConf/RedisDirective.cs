@@ -4,15 +4,15 @@ namespace AkkaKv.Server.RedisConf;
 
 /// <summary>One directive of a Redis configuration.</summary>
 /// <param name="Location">The location, as file:line.</param>
-/// <param name="Line">The line number as redis-server counts it, with the command line's options after the file's lines.</param>
+/// <param name="Line">The directive's line number as redis-server counts it, with the command line's options after the file's lines.</param>
 /// <param name="Text">The line's original text.</param>
-/// <param name="Name">The first word, in lower case.</param>
-/// <param name="Words">The arguments, unquoted.</param>
+/// <param name="Name">The directive's first word, in lower case.</param>
+/// <param name="Words">The directive's arguments, unquoted.</param>
 internal sealed record RedisDirective(string Location, int Line, string Text, string Name, IReadOnlyList<string> Words);
 
 /// <summary>A configuration line that prevents the start, as it would in Redis.</summary>
-/// <param name="place">File and line.</param>
-/// <param name="line">See <see cref="RedisDirective.Line"/>.</param>
+/// <param name="place">The directive's location, as file:line.</param>
+/// <param name="line">The directive's line number; see <see cref="RedisDirective.Line"/>.</param>
 /// <param name="text">The line's original text.</param>
 /// <param name="reason">The error, in Redis's wording where it has one.</param>
 internal sealed class RedisConfException(string place, int line, string text, string reason) : FormatException($"{place}: {reason}")

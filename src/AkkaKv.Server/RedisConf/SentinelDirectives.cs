@@ -121,7 +121,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         settings.SetDefault("akkakv.data-dir", ".");
     }
 
-    /// <summary>Skips a directive that only a data node uses, as Redis Sentinel does. Returns whether it was one.</summary>
+    /// <summary>Skips a directive that only a data node uses, as Redis Sentinel does. Returns whether the directive was skipped.</summary>
     private bool IsForDataAlone(RedisDirective directive)
     {
         if (directive.Name == "rename-command")
@@ -260,7 +260,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         return null;
     }
 
-    /// <summary>Only the period after a reboot may be 0, which turns it off.</summary>
+    /// <summary>Returns the error for a time setting that is not positive, or null. Only the period after a reboot may be 0, which turns it off.</summary>
     private static string? TimeProblem(string setting, string text) => IsPositive(text) ? null
         : setting != RebootPeriod ? "negative or zero time parameter."
         : text == "0" ? null : "negative time parameter.";

@@ -33,7 +33,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private RedisDirective? _emptyBind;
     private RedisDirective? _portless;
 
-    /// <summary>Takes one directive.</summary>
+    /// <summary>Translates one directive of a redis.conf.</summary>
     public void Take(RedisDirective directive)
     {
         _cluster.Note(directive);
@@ -187,7 +187,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         return null;
     }
 
-    /// <summary>The line of a built-in module only sets parameters by its arguments. Its file need not exist.</summary>
+    /// <summary>Translates a loadmodule directive. For a built-in module the arguments only set parameters, and the module's file need not exist.</summary>
     private string? LoadModule(RedisDirective directive)
     {
         if (BuiltInModule.OfFile(directive.Words[0]) is not { } module)

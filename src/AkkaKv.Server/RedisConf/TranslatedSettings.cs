@@ -15,7 +15,7 @@ internal sealed class TranslatedSettings
     /// <summary>Whether this process will run with the settings, rather than only print them.</summary>
     public bool IsForThisProcess { get; init; }
 
-    /// <summary>The settings that were given.</summary>
+    /// <summary>The settings that the Redis configuration gives explicitly.</summary>
     public SettingsLayer Layer { get; } = new();
 
     /// <summary>Redis's defaults, where they differ from ours.</summary>
@@ -27,7 +27,7 @@ internal sealed class TranslatedSettings
     /// <summary>The last dir directive; null if there is none.</summary>
     public RedisDirective? Directory { get; set; }
 
-    /// <summary>How the process is to run.</summary>
+    /// <summary>The daemonize and pidfile directives, which say how the process runs.</summary>
     public ProcessDirectives Process { get; } = new();
 
     /// <summary>The lines with which Redis would not start.</summary>
@@ -69,7 +69,7 @@ internal sealed class TranslatedSettings
         }
     }
 
-    /// <summary>A directive is left out, with a consequence that the operator must know.</summary>
+    /// <summary>Records a warning that a directive is ignored, with the consequence for the operator.</summary>
     public void Note(RedisDirective directive, string consequence) => _notes.Add($"{directive.Location}: {directive.Name}: {consequence}");
 
     /// <summary>Records an ignored directive, which only concerns how Redis's own process runs.</summary>

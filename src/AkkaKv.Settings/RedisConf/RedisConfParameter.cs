@@ -1,8 +1,8 @@
 namespace AkkaKv.Settings.RedisConf;
 
 /// <summary>The lines that a redis.conf should have for one parameter.</summary>
-/// <param name="Name">The parameter, or <c>user</c>. An old name (<c>slaveof</c>) is treated as its Redis 7 name.</param>
-/// <param name="Lines">Its lines in order, often one. None: the file's lines for it are removed.</param>
+/// <param name="Name">The parameter's name, or <c>user</c>. An old name (<c>slaveof</c>) is treated as its Redis 7 name.</param>
+/// <param name="Lines">The parameter's lines in order, often just one. If empty, the parameter's lines are removed from the file.</param>
 public sealed record RedisConfParameter(string Name, IReadOnlyList<RedisConfLine> Lines);
 
 /// <summary>One line of a parameter.</summary>

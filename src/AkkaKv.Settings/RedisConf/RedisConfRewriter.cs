@@ -52,7 +52,7 @@ public sealed class RedisConfRewriter
         }
     }
 
-    /// <summary>The new text of a file.</summary>
+    /// <summary>Returns the rewritten text of a redis.conf.</summary>
     /// <param name="text">The old text, in any encoding that has ASCII in it; empty: there is no file yet.</param>
     /// <param name="present">The current values, from <see cref="RedisConfValues.Of"/>. Those that the file lacks are appended in this order.</param>
     public static byte[] Rewrite(ReadOnlyMemory<byte> text, IEnumerable<RedisConfParameter> present)

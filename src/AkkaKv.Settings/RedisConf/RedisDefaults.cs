@@ -7,7 +7,7 @@ namespace AkkaKv.Settings.RedisConf;
 /// </summary>
 public static class RedisDefaults
 {
-    /// <summary>The parameters, with their values as CONFIG GET shows them.</summary>
+    /// <summary>The parameters whose Redis default differs from ours, with Redis's values as CONFIG GET shows them.</summary>
     public static IReadOnlyList<(ConfigParameter Parameter, string Value)> All { get; } =
     [
         (Setting.Bind, "* -::*"), (Setting.DebugCommand, "no"), (Setting.ActiveDefrag, "no"), (Setting.ReplBacklogSize, "1048576"),
