@@ -12,7 +12,7 @@ internal sealed class Dataset : IDisposable
     /// <summary>Bytes of a key: "key:" and twelve digits, as redis-benchmark makes them.</summary>
     public const int KeyLength = 16;
 
-    /// <summary>Bytes of a value.</summary>
+    /// <summary>The length of each value in bytes.</summary>
     public const int ValueLength = 64;
 
     private readonly byte[] _keys;
@@ -46,10 +46,10 @@ internal sealed class Dataset : IDisposable
 
     public int KeyCount => _keys.Length / KeyLength;
 
-    /// <summary>A value to write.</summary>
+    /// <summary>The value that benchmarks write to every key.</summary>
     public ReadOnlySpan<byte> Value => _value;
 
-    /// <summary>The key with a number.</summary>
+    /// <summary>Returns the name of the key with this number.</summary>
     public ReadOnlySpan<byte> Key(int number) => _keys.AsSpan(number * KeyLength, KeyLength);
 
     /// <summary>The next key of the random sequence.</summary>

@@ -3,7 +3,7 @@ using BenchmarkDotNet.Attributes;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>Commands through parser, engine and reply writer, sixteen at a time, with a million keys: time and managed bytes of one.</summary>
+/// <summary>Measures time and managed bytes per command through parser, engine and reply writer, in batches of sixteen, with a million keys.</summary>
 [MemoryDiagnoser]
 public class EngineBenchmarks
 {

@@ -13,7 +13,7 @@ internal static class GrowthProbe
     private const int Rounds = 3;
     private const double LimitMicroseconds = 1000;
 
-    /// <summary>Returns 0, or 1 if a change took longer than a millisecond each time.</summary>
+    /// <summary>Runs the probe. Returns 1 if some key change took longer than a millisecond in every repetition, and otherwise 0.</summary>
     public static int Execute(int keyCount)
     {
         using (var warmUp = new Dataset(50_000))
@@ -74,7 +74,7 @@ internal static class GrowthProbe
     /// <summary>Applies the same change to every key several times, and records each duration in microseconds.</summary>
     private sealed class KeyChangeTimer(int keyCount)
     {
-        /// <summary>Changes whose processor time is measured together.</summary>
+        /// <summary>The number of key changes whose processor time is measured together.</summary>
         public const int GroupSize = 32;
 
         private readonly DurationRanges _wall = new(keyCount);

@@ -1,6 +1,6 @@
 namespace AkkaKv.Benchmarks;
 
-/// <summary>Prints tables.</summary>
+/// <summary>Prints Markdown tables.</summary>
 internal static class Markdown
 {
     /// <summary>Begins a table after an empty line.</summary>

@@ -7,10 +7,10 @@ internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage
 {
     private readonly List<string> _left = [.. arguments];
 
-    /// <summary>Whether a flag is there.</summary>
+    /// <summary>Consumes a command-line flag, and returns whether it was given.</summary>
     public bool Flag(string name) => _left.Remove(name);
 
-    /// <summary>The value of an option.</summary>
+    /// <summary>Consumes a command-line option, and returns its value or the default.</summary>
     /// <exception cref="FormatException">The option has no value.</exception>
     public string Text(string name, string standard)
     {
@@ -31,7 +31,7 @@ internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage
     }
 
     /// <summary>The value of an option as a number from 1 to <paramref name="max"/>.</summary>
-    /// <exception cref="FormatException">The value is not such a number.</exception>
+    /// <exception cref="FormatException">The option's value is not a number in the allowed range.</exception>
     public int Number(string name, int standard, int max = 100_000_000) =>
         Text(name, "") is { Length: > 0 } text ? Parse(text, max) : standard;
 
@@ -39,7 +39,7 @@ internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage
     public string[] List(string name, string[] standard) => Text(name, "") is { Length: > 0 } text ? text.Split(',') : standard;
 
     /// <summary>The comma-separated values of an option, out of the allowed ones; by default all.</summary>
-    /// <exception cref="FormatException">Another word is among them.</exception>
+    /// <exception cref="FormatException">A value of the option is not among the allowed choices.</exception>
     public string[] Choices(string name, string[] all)
     {
         var chosen = List(name, all);
@@ -47,12 +47,12 @@ internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage
     }
 
     /// <summary>The comma-separated numbers of an option.</summary>
-    /// <exception cref="FormatException">One is no number from 1 to <paramref name="max"/>.</exception>
+    /// <exception cref="FormatException">A value of the option is not a number from 1 to <paramref name="max"/>.</exception>
     public int[] Numbers(string name, int[] standard, int max = 100_000_000) =>
         Text(name, "") is { Length: > 0 } text ? [.. text.Split(',').Select(item => Parse(item, max))] : standard;
 
     /// <summary>Checks that every argument has been read.</summary>
-    /// <exception cref="FormatException">Something is left.</exception>
+    /// <exception cref="FormatException">An unknown command-line argument remains.</exception>
     public void End()
     {
         if (_left.Count > 0)

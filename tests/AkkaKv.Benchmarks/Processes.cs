@@ -6,7 +6,7 @@ namespace AkkaKv.Benchmarks;
 /// <summary>Measures and stops the processes that a benchmark has started.</summary>
 internal static partial class Processes
 {
-    /// <summary>This program, for running one of its modes in a process of its own.</summary>
+    /// <summary>The path of the benchmark executable, for running one of its modes in a separate process.</summary>
     public static string Self { get; } = Path.Combine(AppContext.BaseDirectory, typeof(Processes).Assembly.GetName().Name!);
 
     /// <summary>
@@ -54,7 +54,7 @@ internal static partial class Processes
         _ = Signal(processId, isFrozen ? stop : resume);
     }
 
-    /// <summary>Sends SIGKILL to what is left of the process group that a process of ours has led.</summary>
+    /// <summary>Sends SIGKILL to the remaining processes in a child's process group.</summary>
     public static void KillGroup(int leaderId) => _ = Signal(-leaderId, 9);
 
     [LibraryImport("libc", EntryPoint = "clock_getcpuclockid")]

@@ -2,10 +2,7 @@ using AkkaKv.Benchmarks.Engine;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>
-/// Measures in seconds what matters most: time and managed bytes per operation, by counters of the runtime. An operation that must not allocate
-/// and does makes the run fail.
-/// </summary>
+/// <summary>A benchmark of a few seconds that measures time and managed bytes per operation with the runtime's counters. It fails if an operation that must not allocate does.</summary>
 internal static class QuickRun
 {
     private const int KeyCount = 1_000_000;
@@ -13,7 +10,7 @@ internal static class QuickRun
     private const int Operations = 1_000_000;
     private const int Rounds = 3;
 
-    /// <summary>Runs all operations, prints a table, and returns 0, or 1 if one allocated that must not.</summary>
+    /// <summary>Runs all operations and prints a table. Returns 1 if an operation allocated that must not, and otherwise 0.</summary>
     public static int Execute()
     {
         using var text = new Dataset(KeyCount);

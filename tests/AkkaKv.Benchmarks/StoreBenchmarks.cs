@@ -9,7 +9,7 @@ public class StoreBenchmarks
     private Dataset _text = null!;
     private Dataset _numbers = null!;
 
-    /// <summary>Number of keys.</summary>
+    /// <summary>The number of keys in the store.</summary>
     [Params(10_000, 1_000_000)]
     public int Keys { get; set; }
 

@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Backups;
 
-/// <summary>What to back up and restore; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the backup benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record BackupOptions(string Program, string[] Parts, int Keys, int Rounds, int BasePort)
 {
     public const string Usage =
@@ -50,7 +50,7 @@ internal sealed record BackupOptions(string Program, string[] Parts, int Keys, i
         return 0;
     }
 
-    /// <summary>A single node without files, with that many keys.</summary>
+    /// <summary>Starts a single node without persistence, filled with <paramref name="keys"/> keys.</summary>
     public ServerProcess StartNode(int keys = 0)
     {
         var node = ServerProcess.StartAkkaKv(Program, "akkakv.persistence.save=");

@@ -4,10 +4,10 @@ using AkkaKv.Benchmarks.Slots;
 
 namespace AkkaKv.Benchmarks.Backups;
 
-/// <summary>What a backup costs the cluster and its clients.</summary>
+/// <summary>Measures what a backup costs the cluster and its clients.</summary>
 internal static class BackupSourceCosts
 {
-    /// <summary>One client writes at a master of three shards with a quorum, during a backup and for the same time without one.</summary>
+    /// <summary>Measures one client's write latency at a master of three shards with a quorum, during a backup and for the same time without one.</summary>
     public static void MeasureWaits(BackupOptions options)
     {
         using var cluster = new LocalProcesses(options.Program, options.BasePort, "--shards", "3", "--set", "akkakv.persistence.save=");
@@ -19,7 +19,7 @@ internal static class BackupSourceCosts
 
         var (table, write) = (new FigureTable(), $"INCR {{{ClusterWriter.Tags[0]}}}");
 
-        // The nodes compile the path of a single write during their first seconds of it.
+        // Warm-up: the nodes compile the write path during their first seconds of writes.
         using (new PingProbe(cluster.MasterPort(0), write))
         {
             Thread.Sleep(TimeSpan.FromSeconds(10));
@@ -40,7 +40,7 @@ internal static class BackupSourceCosts
         table.Print($"three shards, {options.Keys:N0} keys");
     }
 
-    /// <summary>A master under redis-benchmark's SET, in turn with one replica and with a follower.</summary>
+    /// <summary>Measures a master under redis-benchmark's SET, alternately with one replica and with a backup that follows it.</summary>
     public static void MeasureFollower(BackupOptions options)
     {
         if (!RedisBenchmark.CanCompare("redis-benchmark"))

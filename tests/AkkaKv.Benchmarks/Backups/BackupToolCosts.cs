@@ -2,14 +2,12 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Backups;
 
-/// <summary>The time and memory that the tool takes.</summary>
+/// <summary>Measures the time and memory that the backup and restore commands take.</summary>
 internal static class BackupToolCosts
 {
     private const double Megabyte = 1024 * 1024;
 
-    /// <summary>
-    /// A restore into a node that has just started, beside the start of each peer with the same file. Both times include the start of the process.
-    /// </summary>
+    /// <summary>Compares a restore into a new node with starting Redis and Valkey from the same file. Both times include the start of the process.</summary>
     public static void MeasureRestore(BackupOptions options)
     {
         using var archive = new ScratchArchive();

@@ -16,13 +16,13 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
     /// <summary>Reads that found a value.</summary>
     public long Hits { get; private set; }
 
-    /// <summary>Reads that found none.</summary>
+    /// <summary>The number of reads that found no value.</summary>
     public long Misses { get; private set; }
 
     /// <summary>Writes that were refused for want of memory.</summary>
     public long Refused { get; private set; }
 
-    /// <summary>Requests so far.</summary>
+    /// <summary>The number of requests sent so far.</summary>
     public long Sent { get; private set; }
 
     /// <summary>The longest time that some requests waited for their replies.</summary>

@@ -33,7 +33,6 @@ internal sealed record CacheOptions
 
     public required string[] Chosen { get; init; }
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static CacheOptions Parse(ReadOnlySpan<string> given)
     {

@@ -15,10 +15,10 @@ internal sealed class CacheRequests(int scale)
 
     private readonly byte[] _value = Encoding.ASCII.GetBytes(new string('x', ValueMax * scale));
 
-    /// <summary>Whether a request is a write.</summary>
+    /// <summary>Whether the request with this number is a write.</summary>
     public static bool IsWrite(long number) => (number & 1) == 0;
 
-    /// <summary>Writes a request.</summary>
+    /// <summary>Writes the request with this number to the stream.</summary>
     public void Write(Stream target, long number)
     {
         var random = Mix((ulong)number);
@@ -62,7 +62,7 @@ internal sealed class CacheRequests(int scale)
         };
     }
 
-    /// <summary>SplitMix64.</summary>
+    /// <summary>Hashes a number with SplitMix64.</summary>
     private static ulong Mix(ulong value)
     {
         value += 0x9E3779B97F4A7C15;

@@ -135,7 +135,7 @@ internal static class DocumentComparison
     }
 
     /// <param name="Name">What the table shows.</param>
-    /// <param name="Words">See <see cref="RequestBatch"/>.</param>
+    /// <param name="Words">The request's text, in the syntax of <see cref="RequestBatch"/>.</param>
     /// <param name="Keys">Exclusive upper bound of the request's random numbers; with 0 each number is new.</param>
     /// <param name="Preparation">Commands before each turn, with semicolons between them.</param>
     private sealed record Request(string Name, string Words, int Keys, string Preparation = "");

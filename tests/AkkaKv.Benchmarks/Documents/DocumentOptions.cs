@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Documents;
 
-/// <summary>The size of a run of <see cref="DocumentComparison"/>; see <see cref="Usage"/>.</summary>
+/// <summary>Options of <see cref="DocumentComparison"/>; see <see cref="Usage"/>.</summary>
 internal sealed record DocumentOptions(string AkkaKvProgram, int Rounds, TimeSpan RoundTime, int Count)
 {
     public const string Usage =

@@ -3,10 +3,10 @@ namespace AkkaKv.Benchmarks.Documents;
 /// <summary>The documents that are measured. They have no blanks, so that they are one word of a request.</summary>
 internal static class SampleDocuments
 {
-    /// <summary>Documents of 1 KB in one of 1 MB.</summary>
+    /// <summary>The number of 1 KB records in a 1 MB document.</summary>
     public const int RecordsInLarge = 1000;
 
-    /// <summary>Members of <see cref="Wide"/>.</summary>
+    /// <summary>The number of members of the <see cref="Wide"/> document.</summary>
     public const int WideMembers = 25_000;
 
     /// <summary>The field that requests read and write: a string in the middle of <see cref="Record"/>.</summary>

@@ -10,16 +10,16 @@ namespace AkkaKv.Benchmarks.Engine;
 /// <summary>Runs the whole request path except the sockets: parses sixteen requests, executes them, and writes and consumes their replies.</summary>
 internal sealed class PipelinedRequests
 {
-    /// <summary>Requests that arrive together.</summary>
+    /// <summary>The number of requests in one pipelined batch.</summary>
     public const int Pipeline = 16;
 
-    /// <summary>Stands for a key of the data set, another random one each time.</summary>
+    /// <summary>Placeholder in a command for a random key of the data set.</summary>
     public const string RandomKey = "{key}";
 
-    /// <summary>Stands for the value of the data set.</summary>
+    /// <summary>Placeholder in a command for the data set's value.</summary>
     public const string Value = "{value}";
 
-    // Any time will do; nothing in the data set expires.
+    // The engine's fixed clock. Any time works, because nothing in the data set expires.
     private const long NowMs = 1_700_000_000_000;
 
     private readonly Dataset _data;
@@ -31,8 +31,8 @@ internal sealed class PipelinedRequests
     private readonly List<int> _keysAt = [];
 
     /// <param name="data">The keys, and the store that the engine works on.</param>
-    /// <param name="commands">Commands in words; the sixteen requests take turns.</param>
-    /// <exception cref="InvalidOperationException">One is answered with an error.</exception>
+    /// <param name="commands">Space-separated commands, which are repeated in turn to fill the batch of sixteen.</param>
+    /// <exception cref="InvalidOperationException">A command is answered with an error.</exception>
     public PipelinedRequests(Dataset data, params ReadOnlySpan<string> commands)
     {
         _data = data;

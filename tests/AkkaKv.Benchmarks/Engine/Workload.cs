@@ -3,15 +3,15 @@ namespace AkkaKv.Benchmarks.Engine;
 /// <summary>
 /// Commands that must not allocate, with their data. Commands that add are paired with commands that remove, so the size of the data stays constant.
 /// </summary>
-/// <param name="Name">What the table shows.</param>
-/// <param name="Prepare">Commands that fill an empty data set, executed many times; none: the data set of numbered strings.</param>
-/// <param name="Commands">What is measured; one operation is one of them.</param>
+/// <param name="Name">The workload's label in the result table.</param>
+/// <param name="Prepare">Commands that are repeated to fill an empty data set; if there are none, the data set of numbered strings is used.</param>
+/// <param name="Commands">The measured commands; each counts as one operation.</param>
 internal sealed record Workload(string Name, string[] Prepare, string[] Commands)
 {
     private const string Key = PipelinedRequests.RandomKey;
     private const string Value = PipelinedRequests.Value;
 
-    /// <summary>On the large data set of strings.</summary>
+    /// <summary>The workloads that run on the large data set of strings.</summary>
     public static IReadOnlyList<Workload> Strings { get; } =
     [
         new("GET", [], [$"GET {Key}"]),
@@ -21,7 +21,7 @@ internal sealed record Workload(string Name, string[] Prepare, string[] Commands
         new("EXISTS, STRLEN, TTL", [], [$"EXISTS {Key}", $"STRLEN {Key}", $"TTL {Key}"]),
     ];
 
-    /// <summary>On one collection each.</summary>
+    /// <summary>The workloads that each run on a single collection.</summary>
     public static IReadOnlyList<Workload> Collections { get; } =
     [
         new("INCR", [], ["INCR counter"]),

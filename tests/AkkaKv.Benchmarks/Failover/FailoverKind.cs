@@ -3,16 +3,16 @@ namespace AkkaKv.Benchmarks.Failover;
 /// <summary>How the master fails or gives up its role.</summary>
 internal enum FailoverKind
 {
-    /// <summary>kill -9: its connections break, and new ones are refused.</summary>
+    /// <summary>The master is killed with SIGKILL: its connections break, and new ones are refused.</summary>
     Kill,
 
-    /// <summary>SIGSTOP: it is silent, and nothing breaks.</summary>
+    /// <summary>The master is frozen with SIGSTOP: it is silent, but its connections stay open.</summary>
     Stop,
 
-    /// <summary>Its host is cut off from all others: what is sent to it vanishes.</summary>
+    /// <summary>The master's host is cut off from all others, and packets to it are dropped.</summary>
     Cut,
 
-    /// <summary>It is asked to hand over.</summary>
+    /// <summary>A sentinel is asked for a coordinated failover.</summary>
     Coordinated,
 
     /// <summary>FAILOVER is sent to the master itself, and no sentinel is asked.</summary>

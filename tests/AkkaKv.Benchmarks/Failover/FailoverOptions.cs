@@ -3,7 +3,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Failover;
 
-/// <summary>How to measure failovers; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the failover benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record FailoverOptions
 {
     public const string Usage =
@@ -33,7 +33,6 @@ internal sealed record FailoverOptions
 
     public bool IsAsynchronous => Sets.Contains("akkakv.replication.quorum.nodes=");
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static FailoverOptions Parse(ReadOnlySpan<string> arguments)
     {

@@ -23,8 +23,8 @@ internal sealed class FailoverTrials : IDisposable
     private readonly List<Process> _processes = [];
     private readonly List<string> _lines = [];
 
-    /// <param name="options">What to measure.</param>
-    /// <param name="network">Where each data node has a host of its own; null for <c>akkakv local</c>.</param>
+    /// <param name="options">The failover benchmark's options.</param>
+    /// <param name="network">The network that gives each data node its own host; null to use <c>akkakv local</c>.</param>
     private FailoverTrials(FailoverOptions options, HostNetwork? network)
     {
         _options = options;
@@ -161,7 +161,7 @@ internal sealed class FailoverTrials : IDisposable
                 break;
         }
 
-        // Looking for the timeline takes a processor, too.
+        // Wait before searching the logs for the timeline, which would take processor time from the failover.
         Thread.Sleep(200);
         Await("the timeline", () => TimelineAfter(seen) is not null);
         var written = writer.Written;

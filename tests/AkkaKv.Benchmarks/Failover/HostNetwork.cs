@@ -43,7 +43,7 @@ internal sealed partial class HostNetwork : IDisposable
     public static void Use(Action<HostNetwork> work)
     {
         ExceptionDispatchInfo? failure = null;
-        // A thread can have a namespace of its own, and what it starts inherits that. The death signals of its children are bound to it, too.
+        // Use a dedicated thread: it can have its own network namespace, which its child processes inherit. Their parent-death signals are bound to the thread too.
         var thread = new Thread(() =>
         {
             try
@@ -66,7 +66,7 @@ internal sealed partial class HostNetwork : IDisposable
         failure?.Throw();
     }
 
-    /// <summary>Makes one more host and returns its address.</summary>
+    /// <summary>Creates another simulated host and returns its address.</summary>
     public IPAddress AddHost()
     {
         var address = Address(_hosts.Count + 2);
@@ -85,7 +85,7 @@ internal sealed partial class HostNetwork : IDisposable
         return address;
     }
 
-    /// <summary>How to start a program on a host; it is killed when the trials end without having ended it.</summary>
+    /// <summary>Builds the start info for a program on a simulated host. The program is killed if it is still running when the trials end.</summary>
     public ProcessStartInfo StartInfo(IPAddress host, string program, IEnumerable<string> arguments)
     {
         string[] entrance = _hosts.TryGetValue(host, out var keeper) ? ["nsenter", "--net", "--target", $"{keeper.Id}"] : [];
@@ -95,7 +95,7 @@ internal sealed partial class HostNetwork : IDisposable
     /// <summary>Cuts a host off from all others: packets are silently dropped in both directions.</summary>
     public static void Cut(IPAddress host) => Run("ip", "link", "set", Link(host), "down");
 
-    /// <summary>Puts a host that was cut off back.</summary>
+    /// <summary>Reconnects a host that was cut off.</summary>
     public static void Heal(IPAddress host) => Run("ip", "link", "set", Link(host), "up");
 
     public void Dispose()
@@ -108,7 +108,7 @@ internal sealed partial class HostNetwork : IDisposable
         }
     }
 
-    // These addresses are private to the namespaces, so they cannot conflict with others.
+    // The simulated hosts' addresses are private to the namespaces, so they cannot conflict with real ones.
     private static IPAddress Address(int number) => new([10, 77, 0, (byte)number]);
 
     private static string Link(IPAddress host) => $"host-{host.GetAddressBytes()[^1]}";

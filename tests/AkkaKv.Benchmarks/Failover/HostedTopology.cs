@@ -9,12 +9,12 @@ internal static class HostedTopology
     private const int DataPort = 6379;
     private const int RemotingOffset = 20;
 
-    /// <summary>How to start its processes.</summary>
+    /// <summary>Builds the start info of each process of the topology.</summary>
     /// <param name="network">Provides the data nodes' hosts; the other processes run on its central host.</param>
     /// <param name="options">
     /// The program, and the port of the router on loopback; those of the sentinels begin eleven above it, as in the local topology.
     /// </param>
-    /// <param name="directory">For all files.</param>
+    /// <param name="directory">The directory for all files of the processes.</param>
     public static IEnumerable<ProcessStartInfo> Plan(HostNetwork network, FailoverOptions options, string directory)
     {
         var center = HostNetwork.Center;

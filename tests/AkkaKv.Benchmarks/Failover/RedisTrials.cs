@@ -4,10 +4,7 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Benchmarks.Failover;
 
-/// <summary>
-/// The same with Redis: one master, two replicas and three sentinels with down-after-milliseconds 1000. There is no router, so the client does what client
-/// libraries do: it asks a sentinel for the master whenever a write fails or is not answered within 100 ms.
-/// </summary>
+/// <summary>Failover trials with Redis: one master, two replicas and three sentinels with down-after-milliseconds 1000. There is no router, so the client does what client libraries do: it asks a sentinel for the master whenever a write fails or is not answered within 100 ms.</summary>
 internal sealed class RedisTrials : IDisposable
 {
     private const int ReplyLimitMs = 100;
@@ -52,7 +49,7 @@ internal sealed class RedisTrials : IDisposable
 
     /// <summary>Runs the trials and prints them as a table.</summary>
     /// <param name="options">What to measure. Failover kinds that need an AkkaKv command are skipped.</param>
-    /// <param name="network">Where each server has a host of its own; null for loopback.</param>
+    /// <param name="network">The network that gives each server its own host; null to use loopback.</param>
     public static void Execute(FailoverOptions options, HostNetwork? network)
     {
         using var redis = new RedisTrials(options.BasePort + 100, network);

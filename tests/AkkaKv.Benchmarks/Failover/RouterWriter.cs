@@ -22,7 +22,7 @@ internal sealed class RouterWriter : IDisposable
     private long _refused;
 
     /// <param name="port">The router's port.</param>
-    /// <param name="prefix">What all its keys begin with.</param>
+    /// <param name="prefix">The prefix of all keys that the client writes.</param>
     public RouterWriter(int port, string prefix = "key")
     {
         (_port, _prefix) = (port, prefix);
@@ -36,7 +36,7 @@ internal sealed class RouterWriter : IDisposable
     /// <summary>Writes that were answered with an error, or whose connection broke.</summary>
     public long Refused => Interlocked.Read(ref _refused);
 
-    /// <summary>The longest gap since the last call, the one that is still open included.</summary>
+    /// <summary>Returns the longest gap between acknowledged writes since the last call, including the current gap.</summary>
     public TimeSpan TakeLongestGap()
     {
         lock (_gate)

@@ -9,7 +9,7 @@ internal static class ServerQuery
 {
     private const string AddressField = "address=";
 
-    /// <summary>What a server answers; empty if it cannot be reached.</summary>
+    /// <summary>Sends a command and returns the reply; empty if the server is unreachable.</summary>
     public static string Ask(IPEndPoint server, string command)
     {
         try
@@ -26,7 +26,7 @@ internal static class ServerQuery
     /// <summary>The number of replicas to which a master streams.</summary>
     public static int ReplicasOnline(IPEndPoint master) => Ask(master, "INFO replication").Split("state=online").Length - 1;
 
-    /// <summary>The only master that a sentinel watches; null if it says nothing.</summary>
+    /// <summary>The address of the only master that a sentinel monitors; null if the sentinel does not answer.</summary>
     public static IPEndPoint? MasterBy(IPEndPoint sentinel)
     {
         var info = Ask(sentinel, "INFO sentinel");

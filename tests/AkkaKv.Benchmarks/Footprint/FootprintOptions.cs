@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Footprint;
 
-/// <summary>How long to watch processes at rest or under load; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the idle-cost and GC-pause benchmarks; see <see cref="Usage"/>.</summary>
 internal sealed record FootprintOptions(string AkkaKvProgram, TimeSpan Time, int Keys, int BasePort)
 {
     public const string Usage =

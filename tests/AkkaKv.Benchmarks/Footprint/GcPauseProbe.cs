@@ -41,10 +41,10 @@ internal static class GcPauseProbe
         return 0;
     }
 
-    /// <summary>Loads the first node, and returns the longest pause of each.</summary>
+    /// <summary>Puts the first node under load, and returns each node's longest GC pause.</summary>
     private static List<(string, double)> Measure((string Name, int Port)[] nodes, FootprintOptions options)
     {
-        // A node notices a pause only at its next tick, so one from its start could otherwise count after the reset.
+        // A node notices a GC pause only at its next tick, so wait: a pause from startup could otherwise be counted after the reset.
         Thread.Sleep(Step);
         foreach (var (_, port) in nodes)
         {

@@ -30,7 +30,7 @@ internal static class LatencyComparison
         Console.WriteLine("|---|---|---|---|---|---|---|---|---|");
         foreach (var keys in options.Keys)
         {
-            // Neither saves while it is measured.
+            // Disable snapshots, so that neither server saves during the measurement.
             Measure(() => ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="), keys, rate, options);
             if (hasRedis)
             {

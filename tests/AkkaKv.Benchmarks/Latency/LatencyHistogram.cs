@@ -14,13 +14,13 @@ internal sealed class LatencyHistogram
 
     private readonly long[] _counts = new long[(64 - SubBits) * SubCount];
 
-    /// <summary>How many times were added.</summary>
+    /// <summary>The number of recorded latencies.</summary>
     public long Count { get; private set; }
 
-    /// <summary>The largest one, exactly.</summary>
+    /// <summary>The exact maximum latency, in nanoseconds.</summary>
     public long Max { get; private set; }
 
-    /// <summary>Adds a time.</summary>
+    /// <summary>Records one latency.</summary>
     public void Add(long nanoseconds)
     {
         _counts[IndexOf(nanoseconds)]++;

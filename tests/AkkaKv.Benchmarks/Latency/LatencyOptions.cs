@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Latency;
 
-/// <summary>What load to measure latencies under; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the latency benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record LatencyOptions
 {
     public const string Usage =
@@ -18,7 +18,7 @@ internal sealed record LatencyOptions
 
     public required string AkkaKvProgram { get; init; }
 
-    /// <summary>Requests per second; 0: to be measured.</summary>
+    /// <summary>The request rate per second; 0 derives it from a measurement.</summary>
     public required int Rate { get; init; }
 
     public required int Seconds { get; init; }
@@ -27,7 +27,6 @@ internal sealed record LatencyOptions
 
     public required int Connections { get; init; }
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static LatencyOptions Parse(ReadOnlySpan<string> given)
     {

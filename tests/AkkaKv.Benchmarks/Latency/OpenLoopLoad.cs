@@ -24,7 +24,7 @@ internal sealed class OpenLoopLoad : IDisposable
     private readonly int _keyAt;
 
     /// <param name="port">The server's port on this machine.</param>
-    /// <param name="connections">How many connections take turns.</param>
+    /// <param name="connections">The number of connections, which send requests in turn.</param>
     /// <param name="keys">The server has keys with numbers below this, each with a value of <see cref="Dataset.ValueLength"/> bytes.</param>
     public OpenLoopLoad(int port, int connections, int keys)
     {
@@ -53,11 +53,11 @@ internal sealed class OpenLoopLoad : IDisposable
         }
     }
 
-    /// <summary>Runs for a time and returns the latencies.</summary>
-    /// <param name="requestsPerSecond">The rate.</param>
+    /// <summary>Sends requests for the given duration and returns their latencies.</summary>
+    /// <param name="requestsPerSecond">The fixed rate at which requests are sent.</param>
     /// <param name="duration">How long requests are sent; their replies are awaited.</param>
     /// <exception cref="IOException">The server hung up.</exception>
-    /// <exception cref="TimeoutException">It did not answer in ten seconds beyond the duration.</exception>
+    /// <exception cref="TimeoutException">The server's replies were still incomplete ten seconds after the duration.</exception>
     public LatencyHistogram Run(int requestsPerSecond, TimeSpan duration)
     {
         var histogram = new LatencyHistogram();

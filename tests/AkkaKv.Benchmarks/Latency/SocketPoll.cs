@@ -10,7 +10,7 @@ internal sealed unsafe partial class SocketPoll
 
     private readonly Poll[] _polls;
 
-    /// <param name="sockets">They must outlive this.</param>
+    /// <param name="sockets">The sockets to poll. They must outlive the poller.</param>
     public SocketPoll(IEnumerable<Socket> sockets) =>
         _polls = [.. sockets.Select(socket => new Poll { Handle = (int)socket.Handle, Wanted = CanRead })];
 

@@ -17,7 +17,7 @@ internal sealed unsafe partial class Epoll : IDisposable
     private const int DoNotWait = 0x40;
     private const int WouldBlock = 11;
 
-    /// <summary>The size of struct epoll_event in ints; it is packed on x64 only. The last two hold the tag.</summary>
+    /// <summary>The size of struct epoll_event in ints; it is packed on x64 only. Its last two ints hold the socket's tag.</summary>
     private static readonly int Stride = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 3 : 4;
 
     private readonly int _handle = Create(CloseOnExec);

@@ -6,11 +6,11 @@ using AkkaKv.Benchmarks.Latency;
 
 namespace AkkaKv.Benchmarks.Load;
 
-/// <summary>What one run of a <see cref="LoadGenerator"/> did.</summary>
+/// <summary>The measurements of one <see cref="LoadGenerator"/> run.</summary>
 /// <param name="Requests">Requests that were answered.</param>
-/// <param name="Seconds">From the first request to the last reply.</param>
+/// <param name="Seconds">The time from the first request to the last reply.</param>
 /// <param name="GeneratorLoad">The share of a processor that the generator used.</param>
-/// <param name="Latencies">From the start of each batch to its last reply.</param>
+/// <param name="Latencies">The time from the start of each batch to its last reply.</param>
 internal sealed record LoadResult(long Requests, double Seconds, double GeneratorLoad, LatencyHistogram Latencies)
 {
     public double Rate => Requests / Seconds;
@@ -38,7 +38,7 @@ internal sealed class LoadGenerator : IDisposable
         }
     }
 
-    /// <summary>Whether the generator runs on this system; says so if not.</summary>
+    /// <summary>Whether the load generator supports this system; prints a message if not.</summary>
     public static bool CanRun()
     {
         if (!OperatingSystem.IsLinux())
@@ -65,9 +65,9 @@ internal sealed class LoadGenerator : IDisposable
         }
     }
 
-    /// <summary>Sends one batch at least, and more until either limit is reached, and awaits all replies.</summary>
+    /// <summary>Sends at least one batch, continues until the time or request limit is reached, and awaits all replies.</summary>
     /// <exception cref="InvalidOperationException">The server refuses a request or closes a connection.</exception>
-    /// <exception cref="TimeoutException">It stops answering.</exception>
+    /// <exception cref="TimeoutException">The server stops answering.</exception>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public LoadResult Run(RequestBatch batch, TimeSpan time, long requestsMax = long.MaxValue)
     {

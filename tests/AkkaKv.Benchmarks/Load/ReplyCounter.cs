@@ -32,7 +32,7 @@ internal sealed class ReplyCounter
                     throw Refusal(bytes[(at - 1)..]);
                 }
 
-                // Only a length is used. A minus sign sorts below the digits, so that of nil comes out negative.
+                // The number matters only if it is a length. A minus sign sorts below the digits, so the length of nil comes out negative.
                 for (; at < bytes.Length && bytes[at] != '\n'; at++)
                 {
                     if (bytes[at] != '\r')

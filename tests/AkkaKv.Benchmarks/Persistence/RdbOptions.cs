@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Persistence;
 
-/// <summary>What to save and load; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the RDB save and load benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record RdbOptions
 {
     public const string Usage =
@@ -20,7 +20,6 @@ internal sealed record RdbOptions
 
     public required int Rounds { get; init; }
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static RdbOptions Parse(ReadOnlySpan<string> given)
     {

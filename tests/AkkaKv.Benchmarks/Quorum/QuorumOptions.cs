@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Quorum;
 
-/// <summary>How to measure what a quorum costs; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the quorum benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record QuorumOptions
 {
     public const string Usage =
@@ -26,7 +26,6 @@ internal sealed record QuorumOptions
 
     public required int BasePort { get; init; }
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static QuorumOptions Parse(ReadOnlySpan<string> given)
     {

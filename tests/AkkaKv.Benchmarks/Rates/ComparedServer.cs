@@ -89,7 +89,7 @@ internal sealed class ComparedServer : IDisposable
         return null;
     });
 
-    /// <summary>One round of the prepared test.</summary>
+    /// <summary>Measures one round of the prepared test.</summary>
     public Sample Measure(int pipeline) => InTurn(Test, () =>
     {
         var batch = Batch(pipeline);
@@ -121,7 +121,7 @@ internal sealed class ComparedServer : IDisposable
             LoadFor(_options.WarmUp * 5, [1]);
         }
 
-        // One quiet pass may be only the delay before .NET begins to count calls.
+        // Require two passes without compilation: a single one may only be the delay before .NET begins to count calls.
         for (var (pass, quiet) = (0, 0); pass < WarmUpPassesMax && quiet < 2; pass++)
         {
             var before = _server.CompilerTime;
@@ -149,7 +149,7 @@ internal sealed class ComparedServer : IDisposable
         return Enumerable.Range(0, 5).All(_ => Run(generator, Batch(16), TimeSpan.Zero).ProcessorMicroseconds > TooSlowMicroseconds);
     }
 
-    // The floor server would count XADD's asterisk as another request.
+    // Builds the test's request batch. For the no-op server XADD's asterisk is replaced, because it would be counted as another request.
     private RequestBatch Batch(int pipeline) => new(Side == ComparisonRole.Floor ? Test.Request.Replace('*', '0') : Test.Request, pipeline, Keys);
 
     private void RestoreData()

@@ -11,7 +11,7 @@ internal sealed record Sample(double Seconds, double Rate, double ProcessorMicro
 /// <summary>All rounds of one case on one server.</summary>
 internal sealed record Series(ComparedServer Server, List<Sample> Rounds)
 {
-    /// <summary>A server that is busy for less of the time has waited for requests.</summary>
+    /// <summary>The processor load at which a server counts as saturated. Below it, the server has waited for requests.</summary>
     public const double Saturated = 0.9;
 
     /// <summary>Whether the load generator or the machine limited the rate, and not the server.</summary>
@@ -23,15 +23,13 @@ internal sealed record Series(ComparedServer Server, List<Sample> Rounds)
 /// <summary>One test at one pipeline depth, on all servers that took part.</summary>
 internal sealed record RateCase(RateTest Test, int Pipeline, Series[] Series)
 {
-    /// <summary>Our rate divided by that of the side's fastest server; null if the side took no part.</summary>
+    /// <summary>AkkaKv's rate divided by that of the fastest server in the given role; null if no such server took part.</summary>
     public Estimate? RateOver(ComparisonRole side) => Over(On(side).MaxBy(series => series.Median(sample => sample.Rate)), sample => sample.Rate);
 
-    /// <summary>Our processor time divided by that of the side's cheapest server.</summary>
+    /// <summary>AkkaKv's processor time divided by that of the cheapest server in the given role.</summary>
     public Estimate? ProcessorOver(ComparisonRole side) => CostOver(side, sample => sample.ProcessorMicroseconds);
 
-    /// <summary>
-    /// The same for any figure of which less is better. The medians choose the server: the best of each round would count noise in the side's favour.
-    /// </summary>
+    /// <summary>AkkaKv's cost divided by that of the cheapest server in the given role. The medians choose that server: the best of each round would count noise in its favour.</summary>
     public Estimate? CostOver(ComparisonRole side, Func<Sample, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
 
     public IEnumerable<Series> On(ComparisonRole side) => Series.Where(series => series.Server.Side == side);

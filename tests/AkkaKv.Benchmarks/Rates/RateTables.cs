@@ -5,7 +5,7 @@ namespace AkkaKv.Benchmarks.Rates;
 /// <summary>The result of a comparison as Markdown, with a table for each pipeline depth.</summary>
 internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase> cases, SideBySideOptions options)
 {
-    /// <summary>Thousands of requests a second, and microseconds of processor time for one.</summary>
+    /// <summary>Formats a series as thousands of requests per second, and microseconds of processor time per request.</summary>
     public static string Figures(Series series) =>
         $"{Markdown.Number(series.Median(sample => sample.Rate) / 1000)}{(series.IsStarved ? "†" : "")} / "
             + $"{series.Median(sample => sample.ProcessorMicroseconds):F2}";

@@ -12,7 +12,7 @@ internal enum DataEffect
 }
 
 /// <summary>One of redis-benchmark's tests, with requests as <see cref="Load.RequestBatch"/> takes them.</summary>
-/// <param name="Name">What the table shows and <c>--tests</c> takes.</param>
+/// <param name="Name">The test's name in the result table and in <c>--tests</c>.</param>
 /// <param name="Request">The request that is measured.</param>
 /// <param name="Fill">The request that adds one key or element beforehand, so that fast and slow servers are measured on the same data.</param>
 /// <param name="Effect">What the measured request does to the data set.</param>
@@ -21,7 +21,7 @@ internal sealed record RateTest(string Name, string Request, string? Fill = null
 {
     public const string Script = "redis.call('SET', KEYS[1], ARGV[1]) return redis.call('GET', KEYS[1])";
 
-    /// <summary>The size of a data set of large values.</summary>
+    /// <summary>The total size in bytes of a data set of large values.</summary>
     private const int LargeBytes = 64 * 1024 * 1024;
 
     private static readonly string Value = new('x', Dataset.ValueLength);
@@ -64,7 +64,7 @@ internal sealed record RateTest(string Name, string Request, string? Fill = null
 
     public string Command => Name.Split('_')[0];
 
-    /// <summary>The test of that name, in any case.</summary>
+    /// <summary>Finds a test by name, ignoring case; null if there is none.</summary>
     public static RateTest? Find(string name) => All.Concat(Large).FirstOrDefault(test => test.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     private static RateTest[] OfSize(int kilobytes)

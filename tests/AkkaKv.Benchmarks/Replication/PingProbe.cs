@@ -12,7 +12,7 @@ internal sealed class PingProbe : IDisposable
     private volatile bool _isOver;
     private double _longestMs;
 
-    /// <param name="port">The server.</param>
+    /// <param name="port">The port of the server to ping.</param>
     /// <param name="command">The command to send instead of PING.</param>
     public PingProbe(int port, string command = "PING")
     {
@@ -23,7 +23,7 @@ internal sealed class PingProbe : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Ends, and returns the longest wait in milliseconds.</summary>
+    /// <summary>Stops pinging, and returns the longest wait for a reply in milliseconds.</summary>
     public double End()
     {
         _isOver = true;

@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Replication;
 
-/// <summary>How to compare replication; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the replication benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record ReplicationOptions
 {
     public const string Usage =
@@ -20,7 +20,6 @@ internal sealed record ReplicationOptions
 
     public required int Rounds { get; init; }
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static ReplicationOptions Parse(ReadOnlySpan<string> given)
     {

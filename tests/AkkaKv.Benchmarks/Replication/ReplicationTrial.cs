@@ -18,9 +18,9 @@ internal sealed class ReplicationTrial : IDisposable
     private readonly RespConnection _asking;
     private readonly List<ServerProcess> _replicas = [];
 
-    /// <param name="start">Starts a server.</param>
+    /// <param name="start">Starts a server of the measured kind, for the master and each replica.</param>
     /// <param name="keys">How many keys the master has.</param>
-    /// <param name="table">Where the figures go.</param>
+    /// <param name="table">The table that receives the measurements.</param>
     public ReplicationTrial(Func<ServerProcess> start, int keys, ComparisonTable table)
     {
         (_start, _table, _master) = (start, table, start());
@@ -46,7 +46,7 @@ internal sealed class ReplicationTrial : IDisposable
         _replicas.Clear();
     }
 
-    /// <summary>The same while redis-benchmark sets keys as fast as it can.</summary>
+    /// <summary>Measures a full resynchronisation while redis-benchmark sets keys as fast as it can.</summary>
     public void AttachUnderWrites()
     {
         var replica = StartReplica();

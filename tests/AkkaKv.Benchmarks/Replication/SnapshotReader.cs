@@ -51,7 +51,7 @@ internal static class SnapshotReader
                 return;
             }
 
-            // The mark may come in two pieces.
+            // The snapshot's end mark may be split across two reads.
             var rest = received[^Math.Min(EndMarkLength - 1, received.Length)..];
             rest.CopyTo(buffer);
             filled = rest.Length;

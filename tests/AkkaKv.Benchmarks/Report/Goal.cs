@@ -1,12 +1,12 @@
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>A row of the report's first table. The mode that measures it records the result in a file that the report names.</summary>
-/// <param name="What">The figure.</param>
+/// <summary>A performance goal, shown as a row of the report's first table. The mode that measures it records the result in a file that the report names.</summary>
+/// <param name="What">The name of the measured figure.</param>
 /// <param name="Limit">The value that still meets the goal.</param>
-/// <param name="IsMinimum">Whether more is better.</param>
+/// <param name="IsMinimum">Whether the goal's limit is a minimum, so that higher values are better.</param>
 internal sealed record Goal(string What, double Limit, bool IsMinimum = false)
 {
-    /// <summary>The environment variable with the file's path. Without it nothing is recorded.</summary>
+    /// <summary>The environment variable with the path of the file for goal results. If it is unset, nothing is recorded.</summary>
     public const string FileVariable = "BENCH_GOALS_FILE";
 
     public static readonly Goal RequestTime = new("processor time per request without pipelining / best peer", 0.95);
@@ -42,7 +42,7 @@ internal sealed record Goal(string What, double Limit, bool IsMinimum = false)
 
     private string RowStart => $"| {What} | {(IsMinimum ? "at least" : "at most")} {Limit} |";
 
-    /// <summary>This goal's row among the recorded ones.</summary>
+    /// <summary>Finds this goal's table row among the recorded rows.</summary>
     public string RowIn(IEnumerable<string> recorded) =>
         recorded.FirstOrDefault(row => row.StartsWith(RowStart, StringComparison.Ordinal)) ?? $"{RowStart} not measured | |";
 

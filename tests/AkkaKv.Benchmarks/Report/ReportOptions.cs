@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>What to measure for the page; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the benchmark report; see <see cref="Usage"/>.</summary>
 internal sealed record ReportOptions(string AkkaKvProgram, string Output, Section[] Sections, bool MeasuresAgain, bool IsSmoke)
 {
     public const string Usage =

@@ -40,7 +40,7 @@ internal sealed class ReportPage
     public SectionResult? Kept(Section section) =>
         File.Exists(FileOf(section)) ? JsonSerializer.Deserialize<SectionResult>(File.ReadAllText(FileOf(section))) : null;
 
-    /// <summary>Keeps a result, unless a failed one would replace a complete one.</summary>
+    /// <summary>Stores a section's result, unless a failed result would replace a complete one.</summary>
     public void Keep(Section section, SectionResult result)
     {
         if (result.IsComplete || Kept(section) is not { IsComplete: true })

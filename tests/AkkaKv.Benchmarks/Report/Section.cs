@@ -1,17 +1,17 @@
 namespace AkkaKv.Benchmarks.Report;
 
 /// <summary>One run of a mode, whose output replaces <c>{{name}}</c> in page.md.</summary>
-/// <param name="Name">What <c>--sections</c> takes.</param>
-/// <param name="Mode">The mode with the arguments that both sizes share.</param>
-/// <param name="Full">Further arguments for the real page.</param>
-/// <param name="Smoke">Further arguments that only show that the section works.</param>
+/// <param name="Name">The section's name, as given to <c>--sections</c>.</param>
+/// <param name="Mode">The benchmark mode, with the arguments that the full run and the smoke run share.</param>
+/// <param name="Full">Extra arguments for the full run, which produces the published report.</param>
+/// <param name="Smoke">Extra arguments for the smoke run, which only shows that the section works.</param>
 /// <param name="MinutesMax">After this time the run counts as hung.</param>
 internal sealed record Section(string Name, string Mode, string Full, string Smoke = "--quick", int MinutesMax = 3)
 {
-    /// <summary>Stands for the akkakv program in a command.</summary>
+    /// <summary>Placeholder for the akkakv program in a section's command line.</summary>
     public const string Program = "PATH";
 
-    /// <summary>In the order in which they run: those with goals come first, so an interrupted report has them.</summary>
+    /// <summary>All report sections in running order. Those with goals come first, so that an interrupted report has them.</summary>
     public static readonly Section[] All =
     [
         new("requests", "redis --akkakv PATH --peers redis,valkey,floor", "--rounds 21 --round-ms 20", MinutesMax: 12),

@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Router;
 
-/// <summary>How to measure what the router costs; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the router benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record RouterOptions(string AkkaKvProgram, int Rounds, int Seconds, int BasePort)
 {
     public const string Usage =
@@ -15,7 +15,6 @@ internal sealed record RouterOptions(string AkkaKvProgram, int Rounds, int Secon
           --quick            one round of one second each
         """;
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static RouterOptions Parse(ReadOnlySpan<string> given)
     {

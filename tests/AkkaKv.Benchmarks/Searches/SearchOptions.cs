@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Searches;
 
-/// <summary>The size of a run of <see cref="SearchProbe"/>; see <see cref="Usage"/>.</summary>
+/// <summary>Options of <see cref="SearchProbe"/>; see <see cref="Usage"/>.</summary>
 internal sealed record SearchOptions(string AkkaKvProgram, int Count, int Rounds)
 {
     public const string Usage =

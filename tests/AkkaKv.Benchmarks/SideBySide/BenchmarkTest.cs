@@ -1,11 +1,11 @@
 namespace AkkaKv.Benchmarks.SideBySide;
 
 /// <summary>A test for the modes that drive their servers with redis-benchmark.</summary>
-/// <param name="Name">What a table shows.</param>
-/// <param name="Arguments">The arguments that make redis-benchmark run it.</param>
+/// <param name="Name">The test's label in result tables.</param>
+/// <param name="Arguments">The redis-benchmark arguments that run the test.</param>
 internal sealed record BenchmarkTest(string Name, string[] Arguments)
 {
-    /// <summary>The number of keys from which it draws.</summary>
+    /// <summary>The number of distinct keys that redis-benchmark draws from.</summary>
     public const int KeySpace = 100_000;
 
     public const int Clients = 50;

@@ -6,9 +6,9 @@ internal sealed class ComparisonTable
     private readonly List<Row> _rows = [];
 
     /// <summary>Adds a figure; rows are shown in the order in which they came first.</summary>
-    /// <param name="what">The row, with its unit.</param>
-    /// <param name="server">Whose figure it is.</param>
-    /// <param name="value">The figure.</param>
+    /// <param name="what">The row's label, with its unit.</param>
+    /// <param name="server">The server that was measured.</param>
+    /// <param name="value">The measured value.</param>
     public void Add(string what, ServerProcess server, double value)
     {
         var row = _rows.Find(row => row.What == what);

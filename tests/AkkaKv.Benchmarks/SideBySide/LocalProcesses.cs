@@ -15,7 +15,7 @@ internal sealed class LocalProcesses : IDisposable
     private readonly Process _parent;
     private readonly List<(string Role, int Id)> _children = [];
 
-    /// <summary>Starts it, and waits until it is ready.</summary>
+    /// <summary>Starts <c>akkakv local</c>, and waits until it is ready.</summary>
     /// <exception cref="InvalidOperationException">The process exited with an error.</exception>
     public LocalProcesses(string program, int basePort, params string[] arguments)
     {
@@ -42,7 +42,7 @@ internal sealed class LocalProcesses : IDisposable
 
     public int RouterPort { get; }
 
-    /// <summary>All its processes with the roles in which they started, including the one that started the others.</summary>
+    /// <summary>All processes of the local topology with their initial roles, including the launcher.</summary>
     public IEnumerable<(string Role, int Id)> Members => _children.Append(("launcher", _parent.Id));
 
     /// <summary>The processor time of all processes that started in a role.</summary>
@@ -66,7 +66,7 @@ internal sealed class LocalProcesses : IDisposable
         process.Kill();
     }
 
-    /// <summary>Freezes all its processes during another measurement, because they use processor time even when idle.</summary>
+    /// <summary>Freezes all processes of the topology during another measurement, because they use processor time even when idle.</summary>
     public T FrozenDuring<T>(Func<T> measure)
     {
         Signal("-STOP", _children.Select(child => child.Id));

@@ -9,10 +9,10 @@ namespace AkkaKv.Benchmarks.SideBySide;
 /// </summary>
 internal static class MemoryComparison
 {
-    // Few, because a server may keep their pages and reuse them for the items that are counted.
+    // The number of warm-up items. It is small, because a server may keep their pages and reuse them for the measured items.
     private const int WarmUpItems = 2000;
 
-    // Grows what every process needs once (buffers, and in .NET optimised code), so that it is not counted for the items.
+    // The warm-up time in which a process makes its one-off allocations (buffers, and in .NET optimised code), so that they are not counted for the items.
     private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(1.5);
 
     // Lets a server finish a rehash and free the old table.
@@ -58,7 +58,7 @@ internal static class MemoryComparison
         return measure(server);
     });
 
-    /// <summary>Prints a row, ours first, and returns its ratio.</summary>
+    /// <summary>Prints a table row with AkkaKv's figure first, and returns the row's ratio.</summary>
     private static double Show(string what, BytesPerItem[] sizes)
     {
         var ratio = sizes.Length > 1 ? sizes[0].Resident / sizes[1..].Min(size => size.Resident) : double.NaN;
@@ -103,7 +103,7 @@ internal static class MemoryComparison
     private sealed record Kind(string Name, string What, Action<RespConnection, int> Fill);
 }
 
-/// <summary>What one item takes.</summary>
-/// <param name="Used">By the server's own account, bytes.</param>
-/// <param name="Resident">Growth of resident memory, bytes.</param>
+/// <summary>The memory that one stored item takes.</summary>
+/// <param name="Used">Bytes per item according to the server's used_memory.</param>
+/// <param name="Resident">Bytes per item by the growth of resident memory.</param>
 internal sealed record BytesPerItem(double Used, double Resident);

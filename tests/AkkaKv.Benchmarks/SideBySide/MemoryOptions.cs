@@ -1,6 +1,6 @@
 namespace AkkaKv.Benchmarks.SideBySide;
 
-/// <summary>What memory to compare; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the memory benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record MemoryOptions
 {
     public const string Usage =
@@ -21,7 +21,6 @@ internal sealed record MemoryOptions
 
     public required int[] Connections { get; init; }
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static MemoryOptions Parse(ReadOnlySpan<string> given)
     {

@@ -6,10 +6,10 @@ namespace AkkaKv.Benchmarks.SideBySide;
 /// <param name="Ratio">The median of second / first with its <see cref="Estimate.Bounds"/>, for a table.</param>
 internal sealed record PairedRates(double First, double Second, string Ratio)
 {
-    /// <summary>Measures both <see cref="InTurn"/>, and sums the rounds up.</summary>
+    /// <summary>Measures two rates with <see cref="InTurn"/>, and summarises the rounds.</summary>
     public static PairedRates Measure(int rounds, Func<double> first, Func<double> second) => Of(InTurn(rounds, first, second));
 
-    /// <summary>Measures both once to warm up, and then once per round, alternating which goes first.</summary>
+    /// <summary>Runs two measurements once to warm up, and then once per round, alternating which goes first.</summary>
     public static List<(T First, T Second)> InTurn<T>(int rounds, Func<T> first, Func<T> second)
     {
         return Enumerable.Range(0, rounds + 1).Select(Round).ToList()[1..];
@@ -26,7 +26,7 @@ internal sealed record PairedRates(double First, double Second, string Ratio)
         }
     }
 
-    /// <summary>Sums up the two figures of each round.</summary>
+    /// <summary>Summarises the rounds' pairs of rates as two medians and a ratio.</summary>
     public static PairedRates Of(List<(double First, double Second)> pairs) => new(
         Median([.. pairs.Select(pair => pair.First)]), Median([.. pairs.Select(pair => pair.Second)]),
         Estimate.Of(pairs.Select(pair => pair.Second / pair.First)).ToString());

@@ -9,7 +9,7 @@ internal static class Peers
     /// <summary>What tests/install-peers appends to the names of Redis's programs.</summary>
     public const string RedisSuffix = "-8.8";
 
-    /// <summary>Valkey and Garnet also claim a Redis version, so that field comes last.</summary>
+    /// <summary>The INFO field that identifies each product. Valkey and Garnet also report redis_version, so that field comes last.</summary>
     private static readonly (string Name, string Field)[] Products = [("Valkey", "valkey_version"), ("Garnet", "garnet_version"), ("Redis", "redis_version")];
 
     /// <summary>Redis 8.8 where it is installed, and otherwise the system's.</summary>
@@ -22,7 +22,7 @@ internal static class Peers
         return directories.Select(directory => Path.GetFullPath(Path.Combine(directory, program))).FirstOrDefault(File.Exists);
     }
 
-    /// <summary>Whether the program is installed; says so if not.</summary>
+    /// <summary>Whether the program is installed; prints a message if not.</summary>
     public static bool IsAvailable(string program)
     {
         if (Find(program) is not null)

@@ -8,7 +8,7 @@ internal static class RedisBenchmark
 {
     private static readonly TimeSpan RunLimit = TimeSpan.FromMinutes(2);
 
-    /// <summary>Whether the programs that a comparison needs are there; says so if not.</summary>
+    /// <summary>Whether the programs that a comparison needs are installed; prints a message if not.</summary>
     public static bool CanCompare(params string[] programs)
     {
         var missing = programs.Where(program => !IsInstalled(program)).ToArray();
@@ -20,7 +20,6 @@ internal static class RedisBenchmark
         return missing.Length == 0;
     }
 
-    /// <summary>Whether the program is there.</summary>
     public static bool IsInstalled(string program) => Peers.Find(program) is not null;
 
     /// <summary>Requests a second of one test, after the data set has been replaced by the test's keys.</summary>
@@ -32,7 +31,7 @@ internal static class RedisBenchmark
         return Rate(server.Port, test, pipeline, requests);
     }
 
-    /// <summary>Requests a second of one test, on the data that are there.</summary>
+    /// <summary>Measures one test's requests per second on the server's existing data.</summary>
     public static double Rate(int port, BenchmarkTest test, int pipeline, int requests) => Number(Execute(port, test, pipeline, requests)[1]);
 
     /// <summary>Starts setting random keys, with 16 requests in flight on each of 50 connections, until the caller kills the process.</summary>

@@ -36,7 +36,7 @@ internal sealed class RespConnection : IDisposable
     /// <exception cref="InvalidOperationException">The server answers an error.</exception>
     public string Call(string command) => Call(command.Split(' '));
 
-    /// <summary>The same with words that have blanks.</summary>
+    /// <summary>Sends a command whose arguments may contain spaces, and returns its reply.</summary>
     public string Call(params string[] words)
     {
         _stream.Write(Encoding.ASCII.GetBytes($"*{words.Length}\r\n{string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"))}"));
@@ -81,12 +81,12 @@ internal sealed class RespConnection : IDisposable
         SendMany(data.KeyCount, (request, i) => request.Add("SET"u8).Add(data.Key(i)).Add(data.Value));
 
     /// <summary>Sends numbered requests, many at a time, and awaits their replies.</summary>
-    /// <param name="count">How many.</param>
-    /// <param name="write">Adds the arguments of one.</param>
+    /// <param name="count">The number of requests to send.</param>
+    /// <param name="write">Adds the arguments of the request with the given number.</param>
     /// <param name="read">Gets the number of each request and its reply. The elements of an array have blanks between them.</param>
     public void SendMany(int count, Action<RespRequest, int> write, Action<int, string>? read = null)
     {
-        // Small enough that neither side blocks on full socket buffers.
+        // Keep batches small enough that neither client nor server blocks on full socket buffers.
         const int batchBytesMax = 128 * 1024;
         var sent = 0;
         while (sent < count)

@@ -9,7 +9,7 @@ internal sealed class RespRequest
     private readonly ArrayBufferWriter<byte> _arguments = new();
     private int _count;
 
-    /// <summary>Adds an argument.</summary>
+    /// <summary>Appends an argument to the request.</summary>
     public RespRequest Add(ReadOnlySpan<byte> argument)
     {
         _count++;

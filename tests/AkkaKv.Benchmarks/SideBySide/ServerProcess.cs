@@ -34,20 +34,20 @@ internal sealed class ServerProcess : IDisposable
 
     public string Name { get; }
 
-    /// <summary>Whether it is an AkkaKv process.</summary>
+    /// <summary>Whether the server is an AkkaKv process.</summary>
     public bool IsOurs => Name == OurName;
 
     public int Port { get; }
 
     public int Id => _process.Id;
 
-    /// <summary>From the start of the process to its first PONG.</summary>
+    /// <summary>The time from the start of the server process to its first PONG.</summary>
     public TimeSpan StartTime { get; private set; }
 
     /// <summary>Processor time that the server has used so far.</summary>
     public TimeSpan ProcessorTime => Processes.ProcessorTime(_process);
 
-    /// <summary>See <see cref="Processes.CompilerTime"/>.</summary>
+    /// <summary>The processor time of the server's optimising JIT thread; see <see cref="Processes.CompilerTime"/>.</summary>
     public TimeSpan CompilerTime => Processes.CompilerTime(_process.Id);
 
     /// <summary>Resident memory of the server, in bytes.</summary>
@@ -61,10 +61,10 @@ internal sealed class ServerProcess : IDisposable
     }
 
     /// <summary>Starts redis-server without persistence, and otherwise with its defaults.</summary>
-    /// <param name="settings">More of its command line.</param>
+    /// <param name="settings">Extra command-line arguments for the server.</param>
     public static ServerProcess StartRedis(params string[] settings) => StartPeer(RedisName, settings);
 
-    /// <summary>The same for another program with redis-server's command line.</summary>
+    /// <summary>Starts a server that takes redis-server's command line, without persistence.</summary>
     public static ServerProcess StartPeer(string program, params string[] settings)
     {
         var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);
@@ -90,7 +90,7 @@ internal sealed class ServerProcess : IDisposable
 
     /// <summary>Starts a stand-alone AkkaKv data node.</summary>
     /// <param name="program">The akkakv program.</param>
-    /// <param name="settings">More settings, each path=value.</param>
+    /// <param name="settings">Extra AkkaKv settings, each as path=value.</param>
     public static ServerProcess StartAkkaKv(string program, params string[] settings)
     {
         var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);

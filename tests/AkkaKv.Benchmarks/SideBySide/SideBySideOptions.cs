@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.Rates;
 
 namespace AkkaKv.Benchmarks.SideBySide;
 
-/// <summary>What to compare; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the side-by-side throughput benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record SideBySideOptions
 {
     public const string Usage =
@@ -36,14 +36,14 @@ internal sealed record SideBySideOptions
 
     public required int Rounds { get; init; }
 
-    /// <summary>The second akkakv program, or empty.</summary>
+    /// <summary>An earlier build of akkakv to compare with; empty for none.</summary>
     public required string Before { get; init; }
 
     public required string[] Peers { get; init; }
 
     public required TimeSpan RoundTime { get; init; }
 
-    /// <summary>Requests of a round; with 0 it lasts <see cref="RoundTime"/>.</summary>
+    /// <summary>The number of requests per round; with 0 a round lasts <see cref="RoundTime"/>.</summary>
     public required int Requests { get; init; }
 
     public required TimeSpan WarmUp { get; init; }
@@ -60,10 +60,9 @@ internal sealed record SideBySideOptions
 
     public required bool AgainstItself { get; init; }
 
-    /// <summary>The program of Garnet.</summary>
+    /// <summary>The name or path of the garnet-server program.</summary>
     public required string Garnet { get; init; }
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static SideBySideOptions Parse(ReadOnlySpan<string> given)
     {
@@ -93,7 +92,7 @@ internal sealed record SideBySideOptions
         return options with { Tests = [.. tests.Select(test => connections == 0 ? test : test with { Connections = connections })] };
     }
 
-    // tests/AkkaKv.Benchmarks/bin/Release/net10.0/ -> src/AkkaKv.Server/bin/Release/net10.0/akkakv
+    // Derives the akkakv path from this program's: tests/AkkaKv.Benchmarks/bin/Release/net10.0/ gives src/AkkaKv.Server/bin/Release/net10.0/akkakv.
     private static string FindBuiltProgram()
     {
         var output = new DirectoryInfo(AppContext.BaseDirectory);

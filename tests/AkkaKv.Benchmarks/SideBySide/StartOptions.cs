@@ -1,6 +1,6 @@
 namespace AkkaKv.Benchmarks.SideBySide;
 
-/// <summary>How to measure starts; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the startup-time benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record StartOptions
 {
     public const string Usage =
@@ -15,7 +15,6 @@ internal sealed record StartOptions
 
     public required int Rounds { get; init; }
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static StartOptions Parse(ReadOnlySpan<string> given)
     {

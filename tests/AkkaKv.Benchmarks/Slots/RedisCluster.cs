@@ -10,9 +10,9 @@ internal sealed class RedisCluster : IDisposable
 
     private readonly List<ServerProcess> _masters = [];
 
-    /// <summary>Starts them, and waits until all serve.</summary>
-    /// <param name="count">How many; three at least.</param>
-    /// <param name="basePort">Their cluster bus ports follow this port.</param>
+    /// <summary>Starts the Redis Cluster masters, and waits until all of them serve.</summary>
+    /// <param name="count">The number of masters; at least three.</param>
+    /// <param name="basePort">The port from which the masters' cluster bus ports are numbered.</param>
     public RedisCluster(int count, int basePort)
     {
         try
@@ -32,7 +32,7 @@ internal sealed class RedisCluster : IDisposable
         }
     }
 
-    /// <summary>Masters count from 0, in the order of their slots.</summary>
+    /// <summary>The port of a master. Masters are numbered from 0, in the order of their slots.</summary>
     public int Port(int master) => _masters[master].Port;
 
     /// <summary>Runs <c>redis-cli --cluster</c>, and agrees to what it proposes.</summary>

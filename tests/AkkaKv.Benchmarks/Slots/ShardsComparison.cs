@@ -18,7 +18,7 @@ internal static class ShardsComparison
         ("SET", 16, 400_000, ClientPath.Router), ("GET", 16, 400_000, ClientPath.Router), ("SET", 1, 40_000, ClientPath.Router),
         ("GET", 1, 40_000, ClientPath.Router),
 
-        // With threads redis-benchmark looks four times a second whether it is done, so shorter runs leave these rows out.
+        // With threads, redis-benchmark checks only four times a second whether it is done, so short runs skip the multi-threaded rows.
         ("SET", 16, 1_200_000, ClientPath.MastersByThreads), ("GET", 16, 1_200_000, ClientPath.MastersByThreads), ("SET", 16, 1_200_000, ClientPath.Masters),
         ("GET", 16, 1_200_000, ClientPath.Masters),
     ];
@@ -27,7 +27,7 @@ internal static class ShardsComparison
     {
         Router,
 
-        /// <summary>The same client on both sides: one thread, and as many keys in all.</summary>
+        /// <summary>Requests go directly to the masters, with the same client for sharded and unsharded servers: one thread, and the same total of keys.</summary>
         Masters,
 
         /// <summary>What <c>redis-benchmark --cluster</c> does by itself: a thread and all keys for each master.</summary>

@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>How to measure a cluster of several shards; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the sharding benchmarks; see <see cref="Usage"/>.</summary>
 internal sealed record ShardsOptions(string AkkaKvProgram, int Shards, int Nodes, int Rounds, int BasePort, TimeSpan RoundTime, int Keys)
 {
     public const string Usage =
@@ -18,7 +18,6 @@ internal sealed record ShardsOptions(string AkkaKvProgram, int Shards, int Nodes
           --quick            one round
         """;
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static ShardsOptions Parse(ReadOnlySpan<string> given)
     {

@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>How to measure what moving slots takes; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the slot-move benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record SlotsOptions
 {
     public const string Usage =
@@ -26,7 +26,6 @@ internal sealed record SlotsOptions
 
     public required int BasePort { get; init; }
 
-    /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static SlotsOptions Parse(ReadOnlySpan<string> given)
     {

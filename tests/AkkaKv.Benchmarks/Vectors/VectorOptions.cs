@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Vectors;
 
-/// <summary>The size of a run of <see cref="VectorComparison"/>; see <see cref="Usage"/>.</summary>
+/// <summary>Options of <see cref="VectorComparison"/>; see <see cref="Usage"/>.</summary>
 internal sealed record VectorOptions(string AkkaKvProgram, string RedisProgram, int Count, int[] Dimensions, string Quantization, int Rounds)
 {
     public const string Usage =

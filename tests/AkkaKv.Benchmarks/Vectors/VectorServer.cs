@@ -18,7 +18,7 @@ internal abstract class VectorServer(ServerProcess server, float[][] queries) : 
     private int _ef;
     private double _recall;
 
-    /// <summary>The command of its queries.</summary>
+    /// <summary>The name of the command with which the server is queried.</summary>
     public abstract string Command { get; }
 
     public double BuildSeconds { get; private set; }
@@ -86,7 +86,7 @@ internal abstract class VectorServer(ServerProcess server, float[][] queries) : 
         Connection.SendMany(queries.Length, (request, index) => write(request, queries[index]), read);
 }
 
-/// <summary>A vector set. Queries have NOTHREAD, which spares Redis a thread for each.</summary>
+/// <summary>A server that keeps the vectors in a vector set. Queries use NOTHREAD, so that Redis does not start a thread for each.</summary>
 internal sealed class VectorSetServer(ServerProcess server, float[][] queries, string quantization) : VectorServer(server, queries)
 {
     public override string Command => "VSIM";
@@ -112,7 +112,7 @@ internal sealed class VectorSetServer(ServerProcess server, float[][] queries, s
     private static RespRequest Begin(RespRequest request, float[] query) => request.Add("VSIM"u8).Add("item"u8).Add("FP32"u8).Add(Bytes(query));
 }
 
-/// <summary>Hashes with an HNSW field of FLOAT32.</summary>
+/// <summary>A server that keeps the vectors in hashes, indexed by an HNSW field of FLOAT32.</summary>
 internal sealed class VectorIndexServer(ServerProcess server, float[][] queries) : VectorServer(server, queries)
 {
     private static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(50);

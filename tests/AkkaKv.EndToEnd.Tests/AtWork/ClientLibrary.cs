@@ -4,15 +4,15 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
 /// <summary>A client library under test: the script that adds and processes jobs with it, and the script's requirements.</summary>
-/// <param name="Name">The library.</param>
-/// <param name="Program">What runs the script.</param>
+/// <param name="Name">The client library's name.</param>
+/// <param name="Program">The interpreter that runs the library's script.</param>
 /// <param name="Script">The script, under node-clients or clients-at-work.</param>
 /// <param name="Probe">
 /// Arguments with which the program fails if the library is missing; none for Node.js, whose packages npm has put beside the script.
 /// </param>
 public sealed record ClientLibrary(string Name, string Program, string Script, params string[] Probe)
 {
-    /// <summary>All of them. Debian's packages are made for Debian's own Python, whatever else comes first in PATH.</summary>
+    /// <summary>All client libraries under test. Debian's packages need Debian's own Python, whatever else comes first in PATH.</summary>
     public static IReadOnlyList<ClientLibrary> All { get; } =
     [
         new("ioredis", "node", "node-clients/at-work.mjs"),
@@ -25,7 +25,7 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
         new("phpredis", "php", "clients-at-work/at_work.php", "-r", "exit(class_exists('Redis') ? 0 : 1);"),
     ];
 
-    /// <summary>Those that know Redis Cluster, with the scripts that a <see cref="ClusterCounter"/> drives.</summary>
+    /// <summary>The libraries that support Redis Cluster, with the scripts that a <see cref="ClusterCounter"/> drives.</summary>
     public static IReadOnlyList<ClientLibrary> OfClusters { get; } =
     [
         new("ioredis", "node", "node-clients/counter.mjs"),
@@ -38,10 +38,10 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
         new("predis", "php", "clients-at-work/counter.php", "-r", "require 'Predis/Autoloader.php';"),
     ];
 
-    /// <summary>Where the script is.</summary>
+    /// <summary>The full path of the library's script.</summary>
     public string ScriptPath => Path.Combine(Folder!, Script);
 
-    /// <summary>The reason to skip it; null if it can run here.</summary>
+    /// <summary>The reason to skip the library; null if it can run on this machine.</summary>
     public string? WhyMissing()
     {
         if (Probe.Length == 0)
@@ -64,7 +64,7 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
             : $"needs {Name} for {Program}, which this machine does not have";
     }
 
-    /// <summary>Starts it through the router, or by sentinels.</summary>
+    /// <summary>Starts the library's script, which connects through the router or by sentinels.</summary>
     public TestProcess Start(string way, IEnumerable<int> ports)
     {
         string[] name = Script.EndsWith(".mjs", StringComparison.Ordinal) || Script.EndsWith(".py", StringComparison.Ordinal) ? [Name] : [];
@@ -105,7 +105,7 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
     }
 }
 
-/// <summary>A test of one library at work; skipped, with the reason, where it cannot run.</summary>
+/// <summary>A test of one client library; skipped, with the reason, where the library cannot run.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class LibraryTheoryAttribute : TheoryAttribute
 {

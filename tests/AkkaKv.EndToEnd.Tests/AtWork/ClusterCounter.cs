@@ -5,7 +5,7 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>A library in cluster mode that counts on keys of all shards. Each reply shows whether an increment before it was lost or doubled.</summary>
+/// <summary>A client library in cluster mode that increments counters in all shards. Each reply shows whether an earlier increment was lost or doubled.</summary>
 public sealed class ClusterCounter : IAsyncDisposable
 {
     private const int KeyCount = 24;
@@ -22,7 +22,7 @@ public sealed class ClusterCounter : IAsyncDisposable
         _counting = CountAsync(increment);
     }
 
-    /// <summary>The library.</summary>
+    /// <summary>The client library's name.</summary>
     public string Name { get; }
 
     /// <summary>Starts one of <see cref="ClientLibrary.OfClusters"/>.</summary>
@@ -42,7 +42,7 @@ public sealed class ClusterCounter : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts StackExchange.Redis.</summary>
+    /// <summary>Starts incrementing counters with StackExchange.Redis.</summary>
     public static async Task<ClusterCounter> StartStackExchangeAsync(IEnumerable<int> ports)
     {
         ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(
@@ -50,7 +50,7 @@ public sealed class ClusterCounter : IAsyncDisposable
         return new ClusterCounter("StackExchange.Redis", async key => $"{await connection.GetDatabase().StringIncrementAsync(key)}", connection.Dispose);
     }
 
-    /// <summary>Waits until all keys count again. Returns what has happened since the last call: errors, and counts that were not the next ones.</summary>
+    /// <summary>Waits until all counters advance again. Returns the errors and the out-of-sequence counts since the last call.</summary>
     public async Task<List<(string Text, bool IsLoss)>> GoesOnAsync(TimeSpan patience)
     {
         Interlocked.Exchange(ref _answeredInARow, 0);

@@ -11,7 +11,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
-    /// <summary>They put keys of several slots into one transaction, and have no prefix for all of them.</summary>
+    /// <summary>Libraries that cannot work with shards: they put keys of several slots into one transaction, and have no common key prefix.</summary>
     private static readonly string[] Unfit = ["rq", "sidekiq"];
 
     private readonly List<TestProcess> _processes = [];
@@ -27,7 +27,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
     }
 
     public async Task InitializeAsync() =>
-        // Deaths are noticed at once; a busy machine must not cause other failovers.
+        // Killed masters are detected at once, so down-after can be long; a busy machine must not cause other failovers.
         _cluster = await LocalCluster.StartShardsAsync(shards: 3, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=5s");
 
     public async Task DisposeAsync()
@@ -66,7 +66,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
         });
     }
 
-    /// <summary>A request that is on its way when its master dies may fail, or be repeated by the library: these are shown, and allowed.</summary>
+    /// <summary>A request in flight when its master dies may fail, or be repeated by the library. Such cases are printed, but allowed.</summary>
     [LibraryTheory]
     [InlineData("cluster")]
     public async Task Libraries_of_Redis_Cluster_notice_no_planned_change_and_lose_no_acknowledged_write(string way)

@@ -10,11 +10,11 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
 {
     private static int Rounds => int.TryParse(Environment.GetEnvironmentVariable("LIBRARIES_AT_WORK"), out int rounds) ? rounds : 0;
 
-    /// <summary>The reason to leave them out; null if they are wanted.</summary>
+    /// <summary>The reason to skip the client library tests; null if they are enabled.</summary>
     public static string? WhyOff { get; } =
         Rounds > 0 ? null : "runs seventeen programs at once, for which the machine must have time; set LIBRARIES_AT_WORK=1";
 
-    /// <summary>Long, because all libraries load the machine at once.</summary>
+    /// <summary>The time limit for a library to recover. It is long, because all libraries load the machine at once.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
 
     private static readonly (string Name, bool IsPlanned)[] Changes =
@@ -35,7 +35,7 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
-        // A class whose tests are all skipped is set up nevertheless.
+        // xunit initialises the fixture even if all its tests are skipped.
         if (WhyOff is not null)
         {
             return;

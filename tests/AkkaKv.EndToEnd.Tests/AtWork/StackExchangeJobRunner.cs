@@ -99,7 +99,7 @@ public sealed class StackExchangeJobRunner : IAsyncDisposable
             }
             catch (Exception e) when (e is RedisException or TimeoutException)
             {
-                // A change of master may fail this one request, but no others.
+                // A change of master may fail the request in flight, but no others.
                 lock (_added)
                 {
                     _errors.Add($"{DateTime.UtcNow:HH:mm:ss.fff} job {number}: {e.Message}");

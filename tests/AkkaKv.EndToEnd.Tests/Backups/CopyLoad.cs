@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Backups;
 /// <summary>Sends writes of all types to every node; nodes that do not own the key refuse them. Most of the writes are not idempotent.</summary>
 internal sealed class CopyLoad : IDisposable
 {
-    /// <summary>A # stands for the name of a group of keys, and a % for a number.</summary>
+    /// <summary>Templates of the write commands: # stands for the name of a group of keys, and % for a number.</summary>
     private static readonly string[] Writes =
     [
         "INCR #counter", "APPEND #text %", "SET #lasting % EX 3600", "SET #brief % PX 5", "INCRBYFLOAT #float 0.1", "SETBIT #bits % 1", "PFADD #visitors %",

@@ -8,7 +8,7 @@ internal sealed class CopySource(Peer peer) : IDisposable
     private readonly TestDirectory _directory = new();
     private readonly Dictionary<int, TestProcess> _processes = [];
 
-    /// <summary>The data nodes that run.</summary>
+    /// <summary>The ports of the running data nodes.</summary>
     public List<int> Ports { get; } = [];
 
     public string OutputOf(int port) => _processes[port].Output;

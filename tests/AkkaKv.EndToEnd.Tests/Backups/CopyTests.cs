@@ -104,7 +104,7 @@ public sealed class CopyTests : IDisposable
             }
             catch (System.Net.Sockets.SocketException)
             {
-                // The test has killed it.
+                // The test has killed this server.
             }
         }
 
@@ -121,7 +121,7 @@ public sealed class CopyTests : IDisposable
         await copy.Input.WriteLineAsync("cutover");
         using var report = JsonDocument.Parse(await copy.LineAsync("\"event\":\"done\"", Patience));
 
-        // A repair would hide a fault of the replay.
+        // The copy must not have repaired any key, because a repair would hide a bug in the replay.
         Assert.False(copy.Output.Contains("differ", StringComparison.Ordinal), copy.Output);
         Assert.InRange(report.RootElement.GetProperty("keys").GetInt64(), 300, 600);
 

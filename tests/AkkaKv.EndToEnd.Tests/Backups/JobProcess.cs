@@ -3,17 +3,17 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
-/// <summary>Runs the program as a script would.</summary>
+/// <summary>Runs akkakv's backup, restore and copy commands as a shell script would.</summary>
 internal static class JobProcess
 {
-    /// <summary>Returns the output, after the expected exit code.</summary>
+    /// <summary>Runs akkakv, asserts the exit code, and returns the output.</summary>
     public static async Task<string> RunAsync(int exitCode, params string[] arguments)
     {
         using var process = TestProcess.AkkaKv(arguments);
         return await EndAsync(process, exitCode);
     }
 
-    /// <summary>Returns the last line of <c>--json</c>, after a success.</summary>
+    /// <summary>Runs akkakv with <c>--json</c>, asserts success, and returns the last line of output.</summary>
     public static async Task<JsonNode> ResultAsync(IReadOnlyDictionary<string, string> environment, params string[] arguments)
     {
         using var process = TestProcess.AkkaKv(environment, [.. arguments, "--json"]);

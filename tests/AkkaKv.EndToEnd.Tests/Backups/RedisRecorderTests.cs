@@ -9,7 +9,7 @@ using AkkaKv.Simulation.Backups;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
-/// <summary>The recorder at masters that have no CHECKPOINT.</summary>
+/// <summary>The backup recorder against Redis and Valkey masters, which have no CHECKPOINT command.</summary>
 public sealed class RedisRecorderTests : IDisposable
 {
     /// <summary>The slot of key "b", which the first master has.</summary>
@@ -108,7 +108,7 @@ public sealed class RedisRecorderTests : IDisposable
         await Eventually.TrueAsync(
             "the recorder's stream", async () => (await CallAsync(master, "INFO", "replication")).Contains("port=0,state=online", StringComparison.Ordinal));
 
-        // While the stream is empty, the recorder's offset 0 is enough.
+        // Write something: while the replication stream is empty, the recorder's offset 0 counts as caught up.
         await CallAsync(master, "FLUSHALL");
         Assert.Equal("OK", await CallAsync(master, "CLUSTER", "SETSLOT", $"{Slot}", "STABLE", "TIMEOUT", "8000"));
         await AwaitPointAsync();

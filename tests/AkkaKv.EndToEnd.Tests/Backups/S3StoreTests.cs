@@ -30,7 +30,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
         await AssertFailsAsync(server.OpenStore(Url, secretKey: "wrong-secret"), BackupFailureKind.Denied, "Check the AWS credentials");
         await AssertFailsAsync(server.OpenStore("s3://no-such-bucket"), BackupFailureKind.Usage, "the bucket does not exist");
 
-        // Not SIGSTOP: on a busy machine the server can still answer after that was sent.
+        // Simulate a silent server with a bare listener. On a busy machine a real server can still answer after SIGSTOP was sent.
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
         var credentials = new BasicAWSCredentials("key", "secret");

@@ -177,7 +177,6 @@ public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) 
         private RespConnection? _friend;
         private long _count;
 
-        /// <summary>The node.</summary>
         public DataNode Node => _node ?? throw new InvalidOperationException("not started");
 
         private RespConnection Friend => _friend ?? throw new InvalidOperationException("not started");
@@ -197,7 +196,7 @@ public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) 
             return Task.CompletedTask;
         }
 
-        /// <summary>The process lives, and the connection that was there before everything works as if nothing had happened.</summary>
+        /// <summary>Asserts that the node is running, and that the well-behaved client's connection still works.</summary>
         public async Task AssertUnharmedAsync()
         {
             Assert.False(Node.Process.HasEnded, Node.Process.Output);

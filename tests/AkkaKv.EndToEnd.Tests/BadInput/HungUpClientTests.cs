@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Tls;
 
 namespace AkkaKv.EndToEnd.Tests.BadInput;
 
-/// <summary>Clients that hang up, or stop reading, while the node has something for them.</summary>
+/// <summary>Clients that disconnect, or stop reading, while the node has replies or list elements for them.</summary>
 public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFixture<HungUpClientTests.Nodes>
 {
     [Theory]
@@ -11,7 +11,7 @@ public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFix
     [InlineData(true)]
     public Task A_blocked_client_that_disconnects_consumes_no_element(bool withTls) => HangUpAsync(nodes, withTls);
 
-    /// <summary>The sockets of macOS and Windows, on any system.</summary>
+    /// <summary>Uses the portable socket code of macOS and Windows, on any system.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -121,10 +121,10 @@ public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFix
         private readonly int _tlsPort = FreePorts.Block(1);
         private DataNode? _node;
 
-        /// <summary>Variables for the node.</summary>
+        /// <summary>Extra environment variables for the node's process.</summary>
         public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
-        /// <summary>The node's process.</summary>
+        /// <summary>The node's process id.</summary>
         public int ProcessId => Node.Process.Id;
 
         private DataNode Node => _node ?? throw new InvalidOperationException("not started");
@@ -144,7 +144,7 @@ public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFix
         public Task<RespConnection> ConnectAsync(bool withTls) =>
             withTls ? RespConnection.OpenAsync(_tlsPort, _authority.Client(_authority.Node)) : Node.ConnectAsync();
 
-        /// <summary>One request on a connection of its own.</summary>
+        /// <summary>Sends one request on a new connection.</summary>
         public Task<Protocol.RespValue> CallAsync(params string[] request) => Node.CallAsync(request);
     }
 }

@@ -15,7 +15,7 @@ public sealed class DistributedCacheTests(SharedCluster shared)
     public async Task Entries_are_kept_refreshed_and_removed(bool throughRouter) =>
         await UseAsync(throughRouter ? shared.Cluster.RouterPort : await shared.Cluster.MasterPortAsync());
 
-    /// <summary>Uses all that the cache can do, with the server at this port.</summary>
+    /// <summary>Exercises every operation of the distributed cache against the server at this port.</summary>
     internal static async Task UseAsync(int port)
     {
         using var cache = new RedisCache(new RedisCacheOptions { Configuration = $"127.0.0.1:{port},connectTimeout=10000", InstanceName = "cache:" });
@@ -29,7 +29,7 @@ public sealed class DistributedCacheTests(SharedCluster shared)
         await cache.SetAsync("absolute", value, new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = TimeSpan.FromHours(1) });
         Assert.InRange(await MillisecondsLeftAsync("absolute"), 3_500_000, 3_600_000);
 
-        // Reading and refreshing give an entry its whole time again.
+        // Reading or refreshing an entry resets its sliding expiration.
         await cache.SetStringAsync("sliding", "text", new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromMinutes(10) });
         foreach (Func<Task> use in new Func<Task>[] { () => cache.RefreshAsync("sliding"), () => cache.GetStringAsync("sliding") })
         {

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// <summary>An endpoint that looks like a single server to a plain client: a data node, or the router of several shards.</summary>
 public interface ISharedServer
 {
-    /// <summary>Its RESP port.</summary>
+    /// <summary>The server's RESP port.</summary>
     int Port { get; }
 }
 

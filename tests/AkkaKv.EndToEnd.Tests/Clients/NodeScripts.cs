@@ -13,7 +13,7 @@ public static class NodeScripts
 
     private static readonly string? Folder = FindFolder();
 
-    /// <summary>Where the scripts are; null outside of the source tree.</summary>
+    /// <summary>The folder of the Node.js client scripts; null outside of the source tree.</summary>
     public static string? ScriptFolder => Folder;
 
     /// <summary>The reason to skip tests that run scripts; null if node and the packages are there.</summary>
@@ -23,7 +23,7 @@ public static class NodeScripts
         : Packages.All(package => Directory.Exists(Path.Combine(Folder, "node_modules", package))) ? null
         : "needs the packages of node-clients; run 'npm ci' in tests/AkkaKv.EndToEnd.Tests/node-clients";
 
-    /// <summary>Starts a script.</summary>
+    /// <summary>Starts a Node.js client script.</summary>
     public static TestProcess Start(string script, params object[] arguments) =>
         TestProcess.Start("node", [Path.Combine(Folder!, script), .. arguments.Select(argument => $"{argument}")]);
 

@@ -8,7 +8,7 @@ public static class PythonScripts
     /// <summary>A Python with a current redis-py, under the name that tests/install-peers gives it.</summary>
     public const string RedisPy = "python-redis-7";
 
-    /// <summary>The same for RedisVL, which needs an older redis-py.</summary>
+    /// <summary>A Python with RedisVL, which needs an older redis-py, under the name that tests/install-peers gives it.</summary>
     public const string RedisVl = "python-redisvl";
 
     /// <summary>Runs a script to its end and asserts that it reports success.</summary>

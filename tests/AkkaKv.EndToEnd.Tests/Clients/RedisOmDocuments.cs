@@ -23,7 +23,7 @@ internal sealed class RedisOmDocuments(RedisConnectionProvider provider)
 
     private static string Ids(IEnumerable<Customer> customers) => string.Concat(customers.Select(customer => customer.Id).Order());
 
-    /// <summary>The documents are there before the index.</summary>
+    /// <summary>Inserts the documents first, and creates the index afterwards.</summary>
     private async Task CreateAsync()
     {
         Customer[] customers =
@@ -84,7 +84,7 @@ internal sealed class RedisOmDocuments(RedisConnectionProvider provider)
 
     private async Task ChangeAsync()
     {
-        // The library writes the differences by a script, path by path.
+        // Redis.OM saves an update with a Lua script that writes each changed path.
         IRedisCollection<Customer> customers = Customers;
         Customer ann = await customers.FirstAsync(customer => customer.Email == "ann.lee@example.com");
         ann.Tags.Remove("new");

@@ -8,7 +8,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// <summary>Redis.OM keeps a flat model in hashes, and turns LINQ into searches and aggregations.</summary>
 internal sealed class RedisOmHashes(RedisConnectionProvider provider)
 {
-    /// <summary>Less than there are employees, so that the library reads several pages, and several batches of a cursor.</summary>
+    /// <summary>The page size. It is below the number of employees, so that the library reads several pages, and several batches of a cursor.</summary>
     private const int ChunkSize = 2;
 
     private IRedisCollection<Employee> Employees => provider.RedisCollection<Employee>(ChunkSize);
@@ -115,7 +115,7 @@ internal sealed class RedisOmHashes(RedisConnectionProvider provider)
 
     private async Task ChangeAsync()
     {
-        // The library writes the differences by a script.
+        // Redis.OM saves an update with a Lua script that writes the changed fields.
         IRedisCollection<Employee> employees = Employees;
         Employee ann = await employees.FirstAsync(employee => employee.Age == 25);
         ann.Team = "Support";

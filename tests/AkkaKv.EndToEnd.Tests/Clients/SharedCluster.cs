@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// <summary>One local topology for the tests of clients that follow a failover, one after another.</summary>
 public sealed class SharedCluster : IAsyncLifetime
 {
-    /// <summary>The collection of these tests.</summary>
+    /// <summary>The name of the xunit collection that shares the cluster.</summary>
     public const string Collection = "clients of a cluster";
 
     /// <summary>How many failovers a client in sentinel mode must follow; CLIENT_FAILOVERS sets another number.</summary>
@@ -15,7 +15,6 @@ public sealed class SharedCluster : IAsyncLifetime
 
     private LocalCluster? _cluster;
 
-    /// <summary>The topology.</summary>
     public LocalCluster Cluster => _cluster ?? throw new InvalidOperationException("not started");
 
     /// <inheritdoc/>

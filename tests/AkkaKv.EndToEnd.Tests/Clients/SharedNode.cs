@@ -5,15 +5,14 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// <summary>One data node for all tests that only use it, one after another. Each empties it or keeps to keys of its own.</summary>
 public sealed class SharedNode : IAsyncLifetime, ISharedServer
 {
-    /// <summary>The collection of these tests.</summary>
+    /// <summary>The name of the xunit collection that shares the data node.</summary>
     public const string Collection = "clients of a data node";
 
     private DataNode? _node;
 
-    /// <summary>Its RESP port.</summary>
+    /// <summary>The shared node's RESP port.</summary>
     public int Port => Node.Port;
 
-    /// <summary>The node.</summary>
     public DataNode Node => _node ?? throw new InvalidOperationException("not started");
 
     /// <inheritdoc/>

@@ -33,7 +33,7 @@ public sealed class StackExchangeRedisAtVersion8Tests
         Assert.False(await database.KeyExistsAsync("hash"));
     }
 
-    /// <summary>A newer package with a further feature fails here until that has a use below.</summary>
+    /// <summary>If a newer StackExchange.Redis adds a feature flag, this test fails until a call that uses the feature is added.</summary>
     [Fact]
     public async Task Every_feature_that_the_version_turns_on_works_in_both_protocols()
     {
@@ -127,7 +127,7 @@ public sealed class StackExchangeRedisAtVersion8Tests
             && subscriber.Publish(RedisChannel.Sharded("news"), "a") > 0),
     ];
 
-    /// <summary>For a call that reports a failure only by throwing.</summary>
+    /// <summary>Runs a call that reports failure only by throwing, and returns true.</summary>
     private static bool Returns(Action call)
     {
         call();

@@ -80,7 +80,7 @@ public sealed class StackExchangeRedisClusterTests(SharedCluster shared)
         }
     }
 
-    /// <summary>The new value; null if the outcome is unknown because the master changed meanwhile.</summary>
+    /// <summary>Increments the counter and returns its new value; null if the outcome is unknown because the master changed meanwhile.</summary>
     private static async Task<long?> IncrementAsync(IDatabase database)
     {
         try

@@ -5,7 +5,7 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>StackExchange.Redis.</summary>
+/// <summary>The basic features of StackExchange.Redis, against a data node and against the router of several shards.</summary>
 public abstract class StackExchangeRedisTests(ISharedServer server) : IAsyncLifetime
 {
     private ConnectionMultiplexer? _connection;

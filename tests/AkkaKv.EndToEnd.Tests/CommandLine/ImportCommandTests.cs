@@ -4,7 +4,7 @@ using AkkaKv.Server.CommandLine;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>Configuration files of Redis and Redis Sentinel become ours.</summary>
+/// <summary>Imports configuration files of Redis and Redis Sentinel as AkkaKv settings.</summary>
 public sealed class ImportCommandTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

@@ -18,11 +18,11 @@ internal sealed class RandomRedisConf
     [
         "dir", "port", "tls-port", "tls-replication", "tls-cluster", "bind", "daemonize", "syslog-enabled", "cluster-enabled", "replicaof", "aclfile",
         "bind-source-addr",
-        // Lowered when the open file limit is low; refused by Debian's Redis; capped at AkkaKv's maximum value length.
+        // Excluded because maxclients is lowered when the open file limit is low, Debian's Redis refuses activedefrag, and AkkaKv caps proto-max-bulk-len.
         "maxclients", "activedefrag", "proto-max-bulk-len",
     ];
 
-    /// <summary>Beside <see cref="DirectiveValues.Usual"/>: other spellings, and what only one directive or a few take.</summary>
+    /// <summary>Directive values beyond <see cref="DirectiveValues.Usual"/>: other spellings, and values that only a few directives accept.</summary>
     private static readonly string[] Special =
     [
         "YES", "No", "1k", "5KB", "2Mb", "1gB", "100b", "64M", "+1", "007", "1.5", "0x10", "\" 5\"", "\"a b\"", "'it\\'s'", "\"\\x41\\n\"", "512", "1024",
@@ -72,9 +72,9 @@ internal sealed class RandomRedisConf
     private readonly Random _random;
     private readonly bool _mayBeWrong;
 
-    /// <summary>Draws one.</summary>
-    /// <param name="seed">The seed.</param>
-    /// <param name="included">A file that it may include.</param>
+    /// <summary>Generates a random configuration file and its command-line options.</summary>
+    /// <param name="seed">The seed of the random generator.</param>
+    /// <param name="included">The path of a file that the generated configuration may include.</param>
     /// <param name="deadPort">An unused loopback port, for master addresses.</param>
     public RandomRedisConf(int seed, string included, int deadPort)
     {
@@ -89,13 +89,13 @@ internal sealed class RandomRedisConf
         Options = [.. Enumerable.Range(0, _random.Next(OptionsMax)).SelectMany(_ => Option())];
     }
 
-    /// <summary>Whether the users are to be in a file of their own.</summary>
+    /// <summary>Whether the ACL users are kept in a separate ACL file.</summary>
     public bool HasUsersFile { get; }
 
-    /// <summary>Whether it includes another file.</summary>
+    /// <summary>Whether the generated configuration includes another file.</summary>
     public bool Includes => Array.Exists(Lines, line => line.StartsWith("include ", StringComparison.Ordinal));
 
-    /// <summary>The lines of the file.</summary>
+    /// <summary>The lines of the generated redis.conf.</summary>
     public string[] Lines { get; }
 
     /// <summary>The command-line options after the file name.</summary>
@@ -124,7 +124,7 @@ internal sealed class RandomRedisConf
         };
     }
 
-    /// <summary>A parameter by one of its names, in any case.</summary>
+    /// <summary>Picks a random parameter, and returns one of its names in random letter case.</summary>
     private string Name(out ConfigParameter parameter)
     {
         parameter = Pick(Parameters);
@@ -154,7 +154,7 @@ internal sealed class RandomRedisConf
             && (parameter.Is(SettingTraits.OneValue) ? parameter.Check(text) : parameter.Change(new ServerSettings(), text)) is null;
     }
 
-    /// <summary>The same value in other quotes, or with some where it needs none.</summary>
+    /// <summary>Randomly adds quotes to a value that needs none.</summary>
     private string Spelled(string value) => value.AsSpan().IndexOfAny("\"' \\") >= 0 ? value : _random.Next(6) switch
     {
         0 => $"\"{value}\"",

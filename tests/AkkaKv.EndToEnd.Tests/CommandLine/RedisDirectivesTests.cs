@@ -91,7 +91,7 @@ public sealed class RedisDirectivesTests : IDisposable
             return reason;
         }
 
-        // Only the last line was rejected, so the resulting settings must also be valid.
+        // Only the deliberately invalid last line was rejected, so the resulting settings must also be valid.
         LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, settings.Defaults, settings.Layer, new Dictionary<string, string>());
         return loaded.Problems is [var problem, ..] ? problem : reason;
     }

@@ -101,7 +101,7 @@ public sealed class RedisProgramTests : IDisposable
             await redis.EndAsync();
         }
 
-        // A link with Redis's name does as well as the first argument.
+        // A symlink named redis-server works like passing that name as the first argument.
         string link = Path.Combine(_directory.FullName, "redis-server");
         File.CreateSymbolicLink(link, TestProcess.Program);
         using TestProcess node = TestProcess.Start(link, options);
@@ -127,7 +127,7 @@ public sealed class RedisProgramTests : IDisposable
         Assert.Equal(["# Ours.", "bind 127.0.0.1", $"port {port}", "maxmemory 6mb"], lines[..4]);
         Assert.Contains("hz 20", lines);
 
-        // These values are our defaults, but the file is read with Redis's.
+        // The rewritten values are AkkaKv's defaults, but must be written out, because the file is read with Redis's defaults.
         Assert.Contains("activedefrag yes", lines);
         Assert.Contains("repl-diskless-sync-delay 0", lines);
         Assert.DoesNotContain("enable-debug-command no", lines);
@@ -208,7 +208,7 @@ public sealed class RedisProgramTests : IDisposable
         Assert.Contains(text, said);
     }
 
-    /// <summary>Starts a server with these lines, which has a key when this returns.</summary>
+    /// <summary>Starts a server with these configuration lines, and writes one key to it.</summary>
     private async Task<TestProcess> StartServingAsync(string lines, int port = 0)
     {
         port = port == 0 ? FreePorts.One() : port;

@@ -89,7 +89,7 @@ public sealed class RedisSetUpTests : IDisposable
                 && (await RespConnection.OnceAsync(servers[0], "GET", "name")).Text == "new");
     }
 
-    /// <summary>The file of a sentinel, once it names that master.</summary>
+    /// <summary>Waits until a sentinel's configuration file names the given master, and returns the file's text.</summary>
     private Task<string> LearnedAsync(int sentinel, int master) => Eventually.ResultAsync($"the file of sentinel {sentinel} names {master}", async () =>
     {
         string text = await File.ReadAllTextAsync(Path.Combine(Folder(sentinel), "redis.conf"));

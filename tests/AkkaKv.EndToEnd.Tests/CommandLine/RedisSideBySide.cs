@@ -8,8 +8,8 @@ namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
 /// <summary>The result of starting a server: its exit code and output, or its parameters if it is running.</summary>
 /// <param name="Code">The exit code; null if the server is running.</param>
-/// <param name="Said">Its output so far.</param>
-/// <param name="Parameters">What CONFIG GET shows, and the users; empty: it does not serve.</param>
+/// <param name="Said">The server's output so far.</param>
+/// <param name="Parameters">The server's CONFIG GET values and its users; empty if it is not serving.</param>
 internal sealed record StartOutcome(int? Code, string Said, IReadOnlyDictionary<string, string> Parameters);
 
 /// <summary>Starts redis-server and our executable with the same file and options, and compares the results.</summary>
@@ -27,8 +27,8 @@ internal static class RedisSideBySide
     ];
 
     /// <summary>Starts a server, waits until it serves or has ended, and ends it.</summary>
-    /// <param name="start">Starts it.</param>
-    /// <param name="port">Its port.</param>
+    /// <param name="start">Starts the server process.</param>
+    /// <param name="port">The port on which the server listens.</param>
     /// <param name="login">User and password, or only a password; empty if no login is needed.</param>
     public static async Task<StartOutcome> StartAsync(Func<TestProcess> start, int port, params string[] login)
     {
@@ -69,7 +69,7 @@ internal static class RedisSideBySide
         });
     }
 
-    /// <summary>One line for each difference.</summary>
+    /// <summary>Compares two start outcomes, and returns one line for each difference.</summary>
     /// <param name="theirs">The result of redis-server.</param>
     /// <param name="ours">The result of our executable.</param>
     public static IEnumerable<string> Differences(StartOutcome theirs, StartOutcome ours)

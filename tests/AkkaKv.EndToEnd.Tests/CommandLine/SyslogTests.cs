@@ -25,7 +25,7 @@ public sealed class SyslogTests : IDisposable
         {
             string text = $"100% of {level} %s";
             await RespConnection.OnceAsync(port, "EVAL", $"redis.log(redis.LOG_{level}, ARGV[1])", "0", text);
-            // local3 is 19.
+            // The syslog facility local3 has the number 19.
             Assert.Matches(
                 $@"^<{(19 * 8) + priority}>\w{{3}} [ \d]\d \d\d:\d\d:\d\d cache-7\[{node.Id}\]: .*{text}$", (await log.LineAsync(text)).TrimEnd('\n', '\0'));
             await node.LineAsync(text);

@@ -11,7 +11,7 @@ namespace AkkaKv.EndToEnd.Tests.Configuration;
 /// <summary>Every parameter, with its extreme values, survives CONFIG SET, CONFIG REWRITE and a restart.</summary>
 public sealed class ParameterRoundTripTests : IDisposable
 {
-    /// <summary>Each parameter is given all of these, and is tested with those that it accepts.</summary>
+    /// <summary>Extreme values. Each parameter is given all of them, and is tested with those that it accepts.</summary>
     private static readonly string[] Extremes =
     [
         "", "0", "0.5", "1", "-1", "2", "60", "99", "100", "1000", "65535", "2147483647", "-2147483648", "4294967295", "9223372036854775807",

@@ -35,7 +35,7 @@ internal sealed class ArgumentPool(Random random, Peer? peer = null)
     /// <summary>The number that <see cref="Ascending"/> gave last.</summary>
     public int LastAscending { get; private set; }
 
-    /// <summary>A number that is never less than the one before.</summary>
+    /// <summary>Returns the next number of a random non-decreasing sequence.</summary>
     public int Ascending() => LastAscending += Random.Next(3);
 
     public bool Chance(int percent) => Random.Next(100) < percent;
@@ -55,7 +55,7 @@ internal sealed class ArgumentPool(Random random, Peer? peer = null)
 
     public byte[] OddNumber() => Bytes(Pick<string>(OddNumbers));
 
-    /// <summary>A count that is refused; not one so large that its reply would have no end.</summary>
+    /// <summary>Draws an invalid count argument, but never a huge one whose reply would be endless.</summary>
     public byte[] OddCount() => Bytes(Pick<string>("", " 1", "01", "1.5", "abc", "9223372036854775808", "-9223372036854775808"));
 
     public byte[] Float() => Bytes(Pick<string>(Floats));
@@ -72,7 +72,7 @@ internal sealed class ArgumentPool(Random random, Peer? peer = null)
         _ => Letters(Random.Next(1, 12)),
     };
 
-    /// <summary>Few letters, so that strings have something in common.</summary>
+    /// <summary>Draws a string from an alphabet of four letters, so that strings share subsequences.</summary>
     public byte[] Letters(int length) => [.. Enumerable.Range(0, length).Select(_ => (byte)('a' + Random.Next(4)))];
 
     public byte[] Binary(int length)

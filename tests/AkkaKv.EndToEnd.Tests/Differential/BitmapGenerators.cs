@@ -30,7 +30,7 @@ internal static class BitmapGenerators
             : [pool.Word("RPUSH"), pool.Key(), pool.Value()],
     ];
 
-    /// <summary>The form that only Valkey has.</summary>
+    /// <summary>Generates BITCOUNT with a start but no end, which only Valkey accepts.</summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Valkey = [pool => [pool.Word("BITCOUNT"), pool.Key(), pool.Number(-80, 80)]];
 
     private static IEnumerable<byte[]> NewerOperation(ArgumentPool pool) =>
@@ -57,7 +57,7 @@ internal static class BitmapGenerators
         bool mayFail = !readOnly && pool.Chance(30);
         if (mayFail)
         {
-            // Redis makes the value long enough and then does not propagate that when every operation fails; ours does. So one has to succeed.
+            // If every BITFIELD operation fails, Redis extends the value without propagating that, while AkkaKv propagates it. So one operation has to succeed.
             foreach (string word in (string[])["SET", "u1", "9199", "1", "SET", "u1", "9199", "0"])
             {
                 yield return ArgumentPool.Bytes(word);

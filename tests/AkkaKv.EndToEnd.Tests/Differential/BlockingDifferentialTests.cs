@@ -124,7 +124,7 @@ public sealed partial class BlockingDifferentialTests
         }
     }
 
-    /// <summary>Unix milliseconds: the two servers have two clocks.</summary>
+    /// <summary>Matches Unix times in milliseconds, which differ between the two servers' clocks.</summary>
     [GeneratedRegex(@"\b\d{13}\b")]
     private static partial Regex Moment();
 

@@ -3,9 +3,9 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>Draws the commands of a differential run from a seed.</summary>
-/// <param name="seed">The seed.</param>
+/// <param name="seed">The seed of the random generator.</param>
 /// <param name="commands">Generators of one command each; all are equally likely.</param>
-/// <param name="peer">The server that gets them; Redis 7.0 if null.</param>
+/// <param name="peer">The server that gets the commands; Redis 7.0 if null.</param>
 internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, Peer? peer = null)
 {
     private readonly ArgumentPool _pool = new(new Random(seed), peer);

@@ -5,7 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>The command table against that of a real redis-server.</summary>
+/// <summary>Compares AkkaKv's command table with that of a real redis-server.</summary>
 public sealed class CommandTableDifferentialTests
 {
     /// <summary>Descriptive COMMAND DOCS fields, which we word differently or omit. Clients do not depend on them.</summary>
@@ -15,7 +15,7 @@ public sealed class CommandTableDifferentialTests
     /// <summary>The arities that newer options have changed since Redis 7.0.</summary>
     private static readonly Dictionary<string, long> NewerArities = new()
     {
-        // Valkey says -4, but needs seven arguments too.
+        // Valkey reports arity -4 for CLUSTER MIGRATESLOTS, but also needs seven arguments.
         ["cluster|migrateslots"] = -7,
         ["cluster|replicate"] = -3,
         ["command|getkeys"] = -3,

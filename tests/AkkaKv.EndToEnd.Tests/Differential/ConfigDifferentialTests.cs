@@ -25,7 +25,7 @@ public sealed class ConfigDifferentialTests
         using TestNode node = new();
         HashSet<string> listed = ["quorum-nodes", "quorum-reply-timeout", "redis-version", "repl-assume-newest-redis"];
 
-        // These Redis servers lack the module that has them.
+        // Add the module parameters that the installed Redis servers lack.
         listed.UnionWith([
             "bf-error-rate", "bf-expansion-factor", "bf-initial-size", "cf-bucket-size", "cf-expansion-factor", "cf-initial-size", "cf-max-expansions",
             "cf-max-iterations"]);

@@ -24,8 +24,8 @@ internal sealed class DifferentialRun : IDisposable
     private readonly OutputBuffer _encoded = new();
     private int _run;
 
-    /// <param name="redis">The real Redis.</param>
-    /// <param name="respVersion">2 or 3.</param>
+    /// <param name="redis">The real Redis server to compare with.</param>
+    /// <param name="respVersion">The RESP version, 2 or 3.</param>
     /// <param name="readers">Commands that read a whole value when a key is given to them; each is asked of every key at the end, whatever its type.</param>
     public DifferentialRun(RealRedis redis, int respVersion, params string[][] readers)
     {
@@ -42,7 +42,7 @@ internal sealed class DifferentialRun : IDisposable
         string end = $"~end of run {++_run}~";
         _control.Execute([Request.Of("FLUSHALL")]);
 
-        // A database that no generator selects: so the stream's first command comes with its SELECT.
+        // Use a database that no generator selects, so that the replication stream's first command comes with its SELECT.
         _tap.Skip(_control, database: 15, $"~begin of run {_run}~");
         using RawConnection connection = _redis.Connect();
         using EngineUnderTest engine = new(_redis.Peer.Version);

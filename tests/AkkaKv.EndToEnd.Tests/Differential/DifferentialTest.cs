@@ -33,8 +33,8 @@ internal static class DifferentialTest
     public static int RoundsOr(int otherwise) => Setting(RoundsVariable, otherwise);
 
     /// <summary>Fails when our engine and a real redis-server differ, with the shortest commands that show it.</summary>
-    /// <param name="seed">Draws the commands.</param>
-    /// <param name="respVersion">2 or 3.</param>
+    /// <param name="seed">The seed from which the random commands are drawn.</param>
+    /// <param name="respVersion">The RESP version, 2 or 3.</param>
     /// <param name="count">About how many commands a round has; each begins without data, and ends with a look at all data.</param>
     /// <param name="commands">Generators of one command each.</param>
     /// <param name="readers">Commands that read a whole value, the key left out: GET, SMEMBERS, LRANGE 0 -1.</param>
@@ -42,7 +42,7 @@ internal static class DifferentialTest
         int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers) =>
         Run(Peer.Redis70, seed, respVersion, count, commands, readers);
 
-    /// <summary>The same against any peer.</summary>
+    /// <summary>Fails when our engine and the given peer server differ, with the shortest commands that show it.</summary>
     public static void Run(
         Peer peer, int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers)
     {

@@ -79,7 +79,7 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
         return [.. keys.Items.Select(key => key.Bytes.ToArray())];
     }
 
-    /// <summary>Everything propagated so far.</summary>
+    /// <summary>All commands that the engine has propagated so far.</summary>
     public List<Request> Propagated() => PropagatedCommands.Parse(_stream.ToArray());
 
     /// <summary>Executes a command of a master's stream, and returns what we propagate for it.</summary>

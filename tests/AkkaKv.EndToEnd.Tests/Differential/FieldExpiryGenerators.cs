@@ -29,7 +29,7 @@ internal static class FieldExpiryGenerators
             NewerStringGenerators.Maybe(pool, 30, "FNX", "FXX"), Expiry(pool, "KEEPTTL")),
     ];
 
-    /// <summary>Valkey wants the fields last.</summary>
+    /// <summary>Orders a command's fields and options. Valkey requires the fields last.</summary>
     private static IEnumerable<byte[]> Arrange(ArgumentPool pool, byte[][] fields, params byte[][][] options) =>
         pool.Peer == Peer.Valkey ? [.. NewerStringGenerators.Shuffled(pool, options), .. fields] : NewerStringGenerators.Shuffled(pool, [fields, .. options]);
 

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random commands on positions.</summary>
+/// <summary>Compares random geospatial commands with redis-server.</summary>
 public sealed class GeoDifferentialTests
 {
     private const int CommandsPerSeed = 2500;

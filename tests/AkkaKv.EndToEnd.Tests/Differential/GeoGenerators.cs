@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws commands on positions, and a few that give their keys other values.</summary>
+/// <summary>Draws geospatial commands, and a few commands that overwrite their keys.</summary>
 internal static class GeoGenerators
 {
     private static readonly string[] Corners = ["0", "180", "-180", "90", "-90", "85.05112878", "-85.05112878", "85", "-85", "179.9999", "-179.9999",

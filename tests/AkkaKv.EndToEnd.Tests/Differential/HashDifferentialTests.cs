@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random commands on hashes.</summary>
+/// <summary>Compares random hash commands with redis-server.</summary>
 public sealed class HashDifferentialTests
 {
     private const int CommandsPerSeed = 2500;

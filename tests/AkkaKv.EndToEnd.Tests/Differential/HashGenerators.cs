@@ -75,7 +75,7 @@ internal static class HashGenerators
     {
         yield return ArgumentPool.Bytes(pool.Chance(95) ? "0" : pool.Pick<string>("", "abc", " 0", "99999999999999999999"));
 
-        // One call visits everything, so that the order of the table does not show.
+        // Use a COUNT that scans everything in one call, so that hash table order does not matter.
         yield return pool.Word("COUNT");
         yield return ArgumentPool.Bytes(pool.Chance(95) ? "10000" : pool.Pick<string>("0", "-1", "abc"));
         if (pool.Chance(50))

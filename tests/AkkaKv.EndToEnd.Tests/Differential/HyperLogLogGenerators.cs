@@ -31,10 +31,7 @@ internal static class HyperLogLogGenerators
         pool => pool.Chance(30) ? [pool.Word("SETRANGE"), pool.Key(), pool.Number(0, 16), pool.Binary(1)] : [pool.Word("DEL"), pool.Key()],
     ];
 
-    /// <summary>
-    /// For runs that replay the replication stream. A PFADD that finds damage after some of its elements keeps these and propagates nothing, in Redis as here,
-    /// so a damaged value gets one element at a time.
-    /// </summary>
+    /// <summary>HyperLogLog generators for runs that replay the replication stream. A PFADD that finds damage after some of its elements keeps these and propagates nothing, in Redis as here, so a damaged value gets one element at a time.</summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Replayable =
     [
         .. Harmless,
@@ -46,7 +43,7 @@ internal static class HyperLogLogGenerators
 
     private static byte[] Damaged => ArgumentPool.Bytes("damaged");
 
-    /// <summary>Whether the command must not get another element.</summary>
+    /// <summary>Whether the command targets the damaged HyperLogLog, and so must not be given an extra element.</summary>
     public static bool IsFragile(List<byte[]> arguments) => arguments.Count > 1 && arguments[1].AsSpan().SequenceEqual(Damaged);
 
     private static IEnumerable<byte[]> Elements(ArgumentPool pool, int most)

@@ -110,7 +110,7 @@ public sealed partial class InspectionDifferentialTests
     [GeneratedRegex(@"\b\d{10}\b|127\.0\.0\.1:\d+")]
     private static partial Regex TimeOrAddress();
 
-    /// <summary>Times, and the totals of bytes, in which Redis counts some commands twice.</summary>
+    /// <summary>Matches the figures that are not compared: times, and byte totals, in which Redis counts some commands twice.</summary>
     [GeneratedRegex(@"((?:-us|-ms|-all-slots|total-net-bytes)\W+(?:integer\W+)?)\d+")]
     private static partial Regex Measured();
 

@@ -36,7 +36,7 @@ internal static class KeyGenerators
 
     private static IEnumerable<byte[]> ScanOptions(ArgumentPool pool)
     {
-        // One call visits everything, so that the order of the table does not show.
+        // Use a COUNT that scans everything in one call, so that hash table order does not matter.
         yield return pool.Word("COUNT");
         yield return ArgumentPool.Bytes("10000");
         if (pool.Chance(50))

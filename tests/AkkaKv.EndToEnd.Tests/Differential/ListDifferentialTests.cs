@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random commands on lists.</summary>
+/// <summary>Compares random list commands with redis-server.</summary>
 public sealed class ListDifferentialTests
 {
     private const int CommandsPerSeed = 2500;

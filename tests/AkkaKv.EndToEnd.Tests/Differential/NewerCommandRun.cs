@@ -11,8 +11,8 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// Runs commands one by one on Redis 8.8 or Valkey and on our engine, and compares replies and keyspace events. At the end the peer's replication stream and
 /// ours must each give a replica the data that our master has.
 /// </summary>
-/// <param name="redis">The peer.</param>
-/// <param name="respVersion">2 or 3.</param>
+/// <param name="redis">The real Redis or Valkey server to compare with.</param>
+/// <param name="respVersion">The RESP version, 2 or 3.</param>
 /// <param name="letters">The value of notify-keyspace-events.</param>
 internal sealed class NewerCommandRun(RealRedis redis, int respVersion, string letters) : IDisposable
 {
@@ -24,7 +24,7 @@ internal sealed class NewerCommandRun(RealRedis redis, int respVersion, string l
     private readonly RawConnection _control = redis.Connect();
     private readonly ReplicationTap _tap = new(redis);
 
-    /// <summary>Null if all agrees; otherwise the first difference.</summary>
+    /// <summary>Runs the requests on both servers, and describes the first difference; null if there is none.</summary>
     public string? Difference(IReadOnlyList<Request> requests)
     {
         _control.Ask("FLUSHALL");
@@ -111,7 +111,7 @@ internal sealed class NewerCommandRun(RealRedis redis, int respVersion, string l
         return data.ToString();
     }
 
-    /// <summary>Our errors have Redis's words, and Valkey has its own.</summary>
+    /// <summary>Compares two replies, allowing for Valkey's error texts, which differ from Redis's and ours.</summary>
     private bool IsSame(Request request, byte[] expected, byte[] actual) =>
         ReplyComparison.Same(request, expected, actual) || (redis.Peer == Peer.Valkey && expected[0] == '-' && actual[0] == '-');
 

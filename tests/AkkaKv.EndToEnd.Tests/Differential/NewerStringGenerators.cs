@@ -22,7 +22,7 @@ internal static class NewerStringGenerators
         Increment,
     ];
 
-    /// <summary>One of the words, or nothing.</summary>
+    /// <summary>With the given probability returns one of the words as an argument, and otherwise no argument.</summary>
     public static byte[][] Maybe(ArgumentPool pool, int percent, params ReadOnlySpan<string> words) =>
         pool.Chance(percent) ? [pool.Word(pool.Pick(words))] : [];
 

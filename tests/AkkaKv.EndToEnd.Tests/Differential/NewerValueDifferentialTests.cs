@@ -118,7 +118,7 @@ public sealed class NewerValueDifferentialTests
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new(RedisVersion.Redis88);
 
-        // The bad word comes last, because Redis sends a second reply after its error.
+        // The invalid PFDEBUG argument comes last, because Redis sends a second reply after its error.
         foreach (Request request in ((string[])["OFF", "on", "bogus"]).Select(word => Request.Of("PFDEBUG", "SIMD", word)))
         {
             Assert.Equal(Encoding.ASCII.GetString(connection.Execute([request])[0]), Encoding.ASCII.GetString(engine.Execute(request)));

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Every command on data with odd arguments.</summary>
+/// <summary>Gives every data command unusual arguments, and compares the replies with redis-server's.</summary>
 public sealed class OddArgumentDifferentialTests
 {
     private const int CommandsPerSeed = 2500;

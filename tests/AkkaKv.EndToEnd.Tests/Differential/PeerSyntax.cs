@@ -26,7 +26,7 @@ internal static class PeerSyntax
         string name = Encoding.Latin1.GetString(arguments[0]).ToUpperInvariant();
         if (name is "ZRANK" or "ZREVRANK" && arguments.Count > 3 && peer == Peer.Redis70)
         {
-            // Redis 7.0 refuses this by its arity, which also aborts a transaction.
+            // Redis 7.0 refuses the extra arguments as an arity error, which also aborts a transaction.
             arguments.RemoveRange(3, arguments.Count - 3);
         }
         else if (name == "BITCOUNT" && arguments.Count == 3 && DecimalNumber.TryParse(arguments[2], out _) != (peer == Peer.Valkey))

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Reads and compares streams of propagated commands.</summary>
 internal static class PropagatedCommands
 {
-    // Points in time are taken from two clocks, one after the other; on a busy machine much later.
+    // The allowed difference between propagated timestamps. The two servers read their clocks one after the other, much later on a busy machine.
     private const long ClockToleranceMs = 60_000;
     private const byte StreamType = 19;
 
@@ -35,7 +35,7 @@ internal static class PropagatedCommands
         return commands;
     }
 
-    /// <summary>Null if both streams say the same; otherwise the first difference.</summary>
+    /// <summary>Describes the first difference between two streams of propagated commands; null if they are equivalent.</summary>
     /// <remarks>The keys that one command finds expired are deleted in the order of the hash table, which differs.</remarks>
     public static string? Difference(List<Request> expected, List<Request> actual)
     {
@@ -58,7 +58,7 @@ internal static class PropagatedCommands
     private static bool Same(Request left, Request right) => left.Arguments.Length == right.Arguments.Length
         && left.Arguments.Zip(right.Arguments).Where((_, index) => !IsStreamPayload(left, index)).All(pair => Same(pair.First, pair.Second));
 
-    /// <summary>The payload that stands for an odd XSETID has the times at which consumers were seen.</summary>
+    /// <summary>Whether an argument is the RESTORE payload of a stream, which replaces an unusual XSETID and contains the consumers' last-seen times.</summary>
     private static bool IsStreamPayload(Request command, int index) => index == 3 && command.Name == "RESTORE" && command.Arguments[index] is [StreamType, ..];
 
     private static bool Same(byte[] left, byte[] right) => left.AsSpan().SequenceEqual(right)

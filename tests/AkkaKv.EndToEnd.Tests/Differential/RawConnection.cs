@@ -65,7 +65,7 @@ internal sealed class RawConnection : IDisposable
     /// <summary>Waits for one whole reply (or, on a replication link, one whole propagated command).</summary>
     public byte[] ReadReply() => ReadReplyInPlace().ToArray();
 
-    /// <summary>As <see cref="ReadReply"/>, without a copy: only valid until something else is read.</summary>
+    /// <summary>Reads one reply without copying it. The bytes are valid only until the next read.</summary>
     public ReadOnlySpan<byte> ReadReplyInPlace()
     {
         ReplyScanner scanner = new();

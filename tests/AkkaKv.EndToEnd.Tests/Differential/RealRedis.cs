@@ -10,8 +10,8 @@ internal sealed class RealRedis : IDisposable
     private readonly Process _process;
     private readonly string _folder = Directory.CreateTempSubdirectory("akkakv-differential-").FullName;
 
-    /// <param name="peer">Which server; Redis 7.0 if null.</param>
-    /// <param name="options">More options for its command line.</param>
+    /// <param name="peer">The kind of server to start; Redis 7.0 if null.</param>
+    /// <param name="options">Extra command-line options for the server.</param>
     public RealRedis(Peer? peer = null, params string[] options)
     {
         Peer = peer ?? Peer.Redis70;

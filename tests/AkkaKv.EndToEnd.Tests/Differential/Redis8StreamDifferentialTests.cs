@@ -82,7 +82,7 @@ public sealed class Redis8StreamDifferentialTests
         List<Request> requests = [];
         foreach (Step step in new CommandGenerator(seed, [.. StreamGenerators.All, .. StreamGenerators.Newer], Peer.Redis88).Steps(CommandsPerRound))
         {
-            // The encodings of other types are not the subject here.
+            // Skip OBJECT: this test is not about the encodings of other types.
             requests.AddRange(step.Requests.Where(request => request.Name != "OBJECT"));
             if (pool.Chance(20))
             {
@@ -191,7 +191,7 @@ public sealed class Redis8StreamDifferentialTests
             string label = i > 0 && left[i - 1].Kind == RespKind.Bulk ? left[i - 1].Text : "";
             bool isIdleTime = label is "idle" or "inactive" || (i == 2 && left.Items.Count == 4 && left[3].Kind == RespKind.Integer);
 
-            // See GroupAwareTrim.
+            // A max-deleted-entry-id of 0-1 may stand for 0-0; see GroupAwareTrim.
             bool standsForZero = label == "max-deleted-entry-id" && left[i].Text == "0-0" && right[i].Text == "0-1";
             if (!ignored.Contains(label) && !standsForZero && !(isIdleTime && AreNear(left[i], right[i]))
                 && Difference(left[i], right[i], ignored) is { } difference)

@@ -41,7 +41,7 @@ internal sealed class ReplicationTap : IDisposable
             Request command = PropagatedCommands.Parse(_link.ReadReply())[0];
             if (Array.Exists(command.Arguments, argument => argument.AsSpan().SequenceEqual(end)))
             {
-                // The marker's own SELECT.
+                // Drop the SELECT that was propagated for the marker.
                 return commands is [.., { Name: "SELECT" }] ? commands[..^1] : commands;
             }
 
@@ -53,8 +53,8 @@ internal sealed class ReplicationTap : IDisposable
     }
 
     /// <summary>As <see cref="ReadUntil(string)"/> for a marker that leaves no data: everything propagated so far.</summary>
-    /// <param name="control">A connection to the same Redis.</param>
-    /// <param name="marker">A channel that nobody has used.</param>
+    /// <param name="control">A client connection to the tapped Redis server.</param>
+    /// <param name="marker">An unused pub/sub channel that marks the end of the stream.</param>
     public List<Request> ReadUntil(RawConnection control, string marker)
     {
         control.Execute([Request.Of("PUBLISH", marker, "")]);

@@ -60,7 +60,7 @@ internal static class ReplyComparison
         && request.Arguments.Skip(2).Zip(request.Arguments.Skip(3))
         .Any(pair => Encoding.Latin1.GetString(pair.First).Equals("BY", StringComparison.OrdinalIgnoreCase) && !pair.Second.Contains((byte)'*'));
 
-    /// <summary>The same members in any order; with LIMIT as many of them.</summary>
+    /// <summary>Whether two replies have the same members in any order; with LIMIT, the same number of members.</summary>
     private static bool SameUnsorted(Request request, RespValue left, RespValue right) =>
         request.Arguments.Any(word => Encoding.Latin1.GetString(word).Equals("LIMIT", StringComparison.OrdinalIgnoreCase))
             ? left.Items.Count == right.Items.Count
@@ -81,13 +81,13 @@ internal static class ReplyComparison
 
     private static bool SameKeys(RespValue left, RespValue right) => Sorted(left).SequenceEqual(Sorted(right));
 
-    /// <summary>The same keys with the same values, in any order.</summary>
+    /// <summary>Whether two replies have the same key-value pairs, in any order.</summary>
     private static bool SamePairs(RespValue left, RespValue right) => SortedPairs(left).SequenceEqual(SortedPairs(right));
 
     private static IEnumerable<string> SortedPairs(RespValue pairs) =>
         pairs.Items.Chunk(2).Select(pair => string.Join(' ', pair.Select(item => Request.Quote(item.Bytes.ToArray())))).Order(StringComparer.Ordinal);
 
-    /// <summary>For random replies: the same type and number of elements.</summary>
+    /// <summary>Whether two random replies have the same type and number of elements.</summary>
     private static bool SameShape(RespValue left, RespValue right) => left.Kind == right.Kind
         && (left.Kind != RespKind.Array
             || (left.Items.Count == right.Items.Count && left.Items.Zip(right.Items).All(pair => SameShape(pair.First, pair.Second))));

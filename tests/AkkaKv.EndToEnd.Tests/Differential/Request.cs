@@ -20,7 +20,7 @@ internal sealed record Request(byte[][] Arguments)
         }
     }
 
-    /// <summary>As it can be typed into redis-cli.</summary>
+    /// <summary>Formats the request as it can be typed into redis-cli.</summary>
     public override string ToString() => string.Join(' ', Arguments.Select(Quote));
 
     public static string Quote(byte[] argument)

@@ -12,7 +12,7 @@ internal static class ScriptGenerators
 {
     private const int ArgumentsMax = 50;
 
-    /// <summary>Their numbers are not varied, because a key that expires during a run does so at different moments on the two servers.</summary>
+    /// <summary>Commands that set an expiry. Their numbers are not varied, because a key that expires during a run does so at different moments on the two servers.</summary>
     private static readonly string[] WithTimes = ["SET", "SETEX", "PSETEX", "GETEX", "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT"];
 
     private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Commands =
@@ -63,7 +63,7 @@ internal static class ScriptGenerators
     {
         private int _replies;
 
-        /// <summary>Redis 8.8 leaves the line feed of such an error in its reply, which is no valid RESP.</summary>
+        /// <summary>A Lua error text with a line feed, for Redis 7.0 only. Redis 8.8 leaves the line feed in its reply, which is invalid RESP.</summary>
         private string TwoLines => pool.Peer == Peer.Redis70 ? "'a\\nb'" : "'a b'";
 
         public string Text()

@@ -4,7 +4,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 internal static class SerializationGenerators
 {
     /// <summary>The generators over payloads that a real Redis has made.</summary>
-    /// <param name="payloads">What DUMP answered.</param>
+    /// <param name="payloads">Payloads that DUMP returned on a real Redis.</param>
     public static Func<ArgumentPool, IEnumerable<byte[]>>[] All(byte[][] payloads) =>
     [
         pool => [pool.Word("RESTORE"), pool.Key(), Ttl(pool), Payload(pool, payloads), .. Options(pool)],

@@ -19,7 +19,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
     private static readonly TimeSpan PatienceWhileShrinking = TimeSpan.FromMilliseconds(500);
     private static readonly string[] WithoutFailovers = ["--set", "akkakv.sentinel.master-defaults.down-after=60s"];
 
-    /// <summary>The rows that no session executes, by their names or their command's, and why.</summary>
+    /// <summary>The commands and subcommands that no random session executes, with the reason.</summary>
     private static readonly (string Reason, string[] Rows)[] NotDrawn =
     [
         ("they are for the nodes of a cluster", ["cluster", "asking", "readonly", "readwrite", "restore-asking", "clusterscan", "trimslots"]),

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random commands on sets.</summary>
+/// <summary>Compares random set commands with redis-server.</summary>
 public sealed class SetDifferentialTests
 {
     private const int CommandsPerSeed = 2500;

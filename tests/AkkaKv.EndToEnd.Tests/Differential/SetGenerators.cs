@@ -88,7 +88,7 @@ internal static class SetGenerators
         _ => ArgumentPool.Bytes("100000"),
     };
 
-    /// <summary>No large negative one, with which Redis would be busy for ever.</summary>
+    /// <summary>Draws a count argument, but never a large negative one, which would keep Redis busy forever.</summary>
     private static byte[] DrawCount(ArgumentPool pool, int bound) =>
         pool.Chance(85) ? ArgumentPool.Bytes($"{pool.Random.Next(-bound, bound)}") : Refused(pool);
 
@@ -106,7 +106,7 @@ internal static class SetGenerators
 
     private static IEnumerable<byte[]> ScanOptions(ArgumentPool pool)
     {
-        // One call visits everything, so that the order of the table does not show.
+        // Scan everything in one call, so that hash table order does not matter.
         yield return ArgumentPool.Bytes(pool.Chance(90) ? "0" : pool.Pick<string>("", "abc", "99999999999999999999"));
         yield return pool.Word("COUNT");
         yield return ArgumentPool.Bytes(pool.Chance(95) ? "10000" : pool.Pick<string>("0", "-1", "x"));

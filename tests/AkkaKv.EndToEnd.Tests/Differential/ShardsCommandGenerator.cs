@@ -3,13 +3,13 @@ using AkkaKv.EndToEnd.Tests.Differential.Sessions;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>Draws commands of all types of values. Most have all their keys in one slot, of which there are three, one at each shard.</summary>
-/// <param name="seed">The seed.</param>
+/// <param name="seed">The seed of the random generator.</param>
 internal sealed class ShardsCommandGenerator(int seed)
 {
-    /// <summary>A scan ends only at the last shard, and SORT is refused with patterns, as in Redis Cluster.</summary>
+    /// <summary>Commands that are not drawn. A scan ends only at the last shard, and SORT is refused with patterns, as in Redis Cluster.</summary>
     private static readonly string[] Others = ["SCAN", "SORT", "SORT_RO", "COMMAND"];
 
-    /// <summary>At the first shard, the second and the last.</summary>
+    /// <summary>Hash tags for a slot in the first, the second and the last shard.</summary>
     private static readonly string[] Tags = ["{b}", "{c}", "{a}"];
 
     private readonly Random _random = new(seed);

@@ -10,13 +10,13 @@ internal sealed class ShardsDifferentialRun(int redisPort, int routerPort, int r
     private static readonly string[][] Readers =
         [["GET"], ["LRANGE", "0", "-1"], ["SMEMBERS"], ["ZRANGE", "0", "-1", "WITHSCORES"], ["HGETALL"], ["XRANGE", "-", "+"], ["PEXPIRETIME"], ["TYPE"]];
 
-    /// <summary>How many commands both have executed.</summary>
+    /// <summary>The number of commands that both the router and Redis have executed.</summary>
     public int Compared { get; private set; }
 
-    /// <summary>How many the router refused because their keys are in several slots.</summary>
+    /// <summary>The number of commands that the router refused because their keys are in several slots.</summary>
     public int Crossing { get; private set; }
 
-    /// <summary>Null if all replies, and all keys at the end, agree; otherwise what does not.</summary>
+    /// <summary>Runs the steps, and describes the first difference in replies or final data; null if there is none.</summary>
     public string? Difference(IReadOnlyList<Step> steps)
     {
         using RawConnection redis = new(redisPort);

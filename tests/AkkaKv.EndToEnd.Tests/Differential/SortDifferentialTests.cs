@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random SORT commands and what they sort.</summary>
+/// <summary>Compares random SORT commands with redis-server.</summary>
 public sealed class SortDifferentialTests
 {
     private const int CommandsPerSeed = 2000;

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random commands on sorted sets.</summary>
+/// <summary>Compares random sorted-set commands with redis-server.</summary>
 public sealed class SortedSetDifferentialTests
 {
     private const int CommandsPerSeed = 2500;

@@ -83,7 +83,7 @@ internal static class SortedSetGenerators
         pool => [pool.Word(pool.Pick<string>("HSCAN", "HSCAN", "ZSCAN", "SSCAN")), pool.Key(), .. ScanWords(pool), pool.Word("NOVALUES")],
     ];
 
-    /// <summary>The option that only Valkey has.</summary>
+    /// <summary>Generates commands with the sorted-set option that only Valkey has.</summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Valkey =
     [
         pool => [pool.Word("ZSCAN"), pool.Key(), .. ScanWords(pool), pool.Word("NOSCORES")],
@@ -264,7 +264,7 @@ internal static class SortedSetGenerators
     {
         yield return ArgumentPool.Bytes(pool.Chance(95) ? "0" : pool.Pick<string>("", "abc", " 0", "99999999999999999999"));
 
-        // One call visits everything, so that the order of the table does not show.
+        // Use a COUNT that scans everything in one call, so that hash table order does not matter.
         yield return pool.Word("COUNT");
         yield return ArgumentPool.Bytes(pool.Chance(95) ? "10000" : pool.Pick<string>("0", "-1", "abc"));
         if (pool.Chance(50))

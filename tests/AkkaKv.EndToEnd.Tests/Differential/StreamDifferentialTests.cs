@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random commands on streams.</summary>
+/// <summary>Compares random stream commands with redis-server.</summary>
 public sealed class StreamDifferentialTests
 {
     private const int CommandsPerSeed = 2500;

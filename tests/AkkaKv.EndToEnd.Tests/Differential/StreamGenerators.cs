@@ -53,7 +53,7 @@ internal static class StreamGenerators
         pool => pool.Chance(20) ? [pool.Word("SET"), pool.Key(), pool.Value()] : [pool.Word("EXPIRE"), pool.Key(), pool.Seconds()],
     ];
 
-    /// <summary>What Redis has added since 7.0, but for idempotent XADD.</summary>
+    /// <summary>Generators of the stream commands and options added since Redis 7.0, except idempotent XADD.</summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Newer =
     [
         pool => [pool.Word("XADD"), Key(pool), .. Policy(pool), .. AddOptions(pool), NewId(pool), .. Fields(pool)],
@@ -232,7 +232,7 @@ internal static class StreamGenerators
         }
     }
 
-    /// <summary>Nothing here is ever a hundred seconds old, but for what IDLE and TIME made so.</summary>
+    /// <summary>Draws a minimum idle time. No pending entry is ever a hundred seconds old, unless IDLE or TIME made it so.</summary>
     private static byte[] Idle(ArgumentPool pool) =>
         Text(pool.Chance(90) ? pool.Pick<string>("0", "0", "-5", "100000", "1000000000") : pool.Pick<string>("abc", "1.5", ""));
 

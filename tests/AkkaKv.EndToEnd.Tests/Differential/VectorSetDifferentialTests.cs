@@ -11,7 +11,7 @@ public sealed class VectorSetDifferentialTests
 {
     private const int Dimensions = 12;
 
-    /// <summary>One step of a quantised component.</summary>
+    /// <summary>The allowed difference between compared numbers: one step of a quantised vector component.</summary>
     private const double Tolerance = 0.01;
 
     private static readonly (string Key, string Before, string After)[] Sets =
@@ -127,7 +127,7 @@ public sealed class VectorSetDifferentialTests
     {
         var (key, before, after) = Sets[random.Next(Sets.Length)];
 
-        // Never both: Redis does not count the attributes that come with CAS.
+        // Never combine SETATTR and CAS: Redis does not count the attributes that come with CAS.
         string[] options = random.Next(2) == 0 ? ["SETATTR", Attributes(random)] : Words(random.Next(4) == 0 ? "CAS EF 50" : "");
         return random.Next(6) switch
         {

@@ -18,7 +18,7 @@ public sealed class LateClientsTests
         // All failovers here are planned; a busy machine must not cause others.
         using LocalCluster cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.sentinel.master-defaults.down-after=5s"]);
 
-        // A handover fails between a node that has learned the id and one that has not.
+        // Wait for the cluster id at every node: a handover fails between a node that has learned the id and one that has not.
         foreach (int port in cluster.DataPorts)
         {
             await Eventually.TrueAsync(
@@ -46,7 +46,7 @@ public sealed class LateClientsTests
         }
     }
 
-    /// <summary>Adds one, in every second request as a transaction, and fails at any error.</summary>
+    /// <summary>Increments a counter repeatedly, every second time in a transaction, and fails at any error.</summary>
     private static async Task<long> CountAsync(LocalCluster cluster, int number, CancellationToken end)
     {
         RespConnection client = await RespConnection.OpenAsync(await cluster.MasterPortAsync());

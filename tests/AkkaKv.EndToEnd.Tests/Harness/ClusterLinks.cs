@@ -39,7 +39,7 @@ public sealed class ClusterLinks : IDisposable
         }
     }
 
-    /// <summary>All links work again.</summary>
+    /// <summary>Restores all links between the nodes.</summary>
     public void Heal() => Cut([], []);
 
     /// <inheritdoc/>

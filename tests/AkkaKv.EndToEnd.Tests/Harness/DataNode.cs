@@ -15,22 +15,22 @@ public sealed class DataNode : IDisposable
         Process = Launch();
     }
 
-    /// <summary>Its RESP port, on loopback.</summary>
+    /// <summary>The node's RESP port, on loopback.</summary>
     public int Port { get; }
 
-    /// <summary>The directory of its files; there from the start on.</summary>
+    /// <summary>The directory of the node's files, which exists once the node has started.</summary>
     public string Folder => Path.Combine(_directory.FullName, $"127.0.0.1-{Port}");
 
-    /// <summary>The process; another one after <see cref="RestartAsync"/>.</summary>
+    /// <summary>The node's current process, which <see cref="RestartAsync"/> replaces.</summary>
     public TestProcess Process { get; private set; }
 
     /// <summary>Starts a node and waits until it answers. Settings are given as for --set.</summary>
     public static Task<DataNode> StartAsync(params string[] sets) => StartAtAsync(FreePorts.One(), sets);
 
-    /// <summary>The same on a port that was used before.</summary>
+    /// <summary>Starts a node on a port that was used before, and waits until it answers.</summary>
     public static Task<DataNode> StartAtAsync(int port, params string[] sets) => StartAsync(new Dictionary<string, string>(), port, sets);
 
-    /// <summary>The same with variables added to its environment.</summary>
+    /// <summary>Starts a node with extra environment variables, and waits until it answers.</summary>
     public static Task<DataNode> StartAsync(IReadOnlyDictionary<string, string> environment, params string[] sets) =>
         StartAsync(environment, FreePorts.One(), sets);
 
@@ -58,20 +58,20 @@ public sealed class DataNode : IDisposable
         return replica;
     }
 
-    /// <summary>Opens a connection to it.</summary>
+    /// <summary>Opens a client connection to the node.</summary>
     public Task<RespConnection> ConnectAsync() => RespConnection.OpenAsync(Port);
 
     /// <summary>Sends one request on a connection of its own.</summary>
     public Task<Protocol.RespValue> CallAsync(params string[] request) => RespConnection.OnceAsync(Port, request);
 
-    /// <summary>Starts it again after its end, with the same settings and state.</summary>
+    /// <summary>Restarts the node after its process has ended, with the same settings and state.</summary>
     public async Task RestartAsync()
     {
         await RelaunchAsync();
         await WaitReadyAsync();
     }
 
-    /// <summary>As <see cref="RestartAsync"/>, without waiting for it to answer: it may not come up.</summary>
+    /// <summary>Restarts the node without waiting for it to answer, for tests in which the start may fail.</summary>
     public async Task RelaunchAsync()
     {
         await Process.EndAsync();

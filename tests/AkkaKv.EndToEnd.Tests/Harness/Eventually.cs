@@ -13,11 +13,11 @@ public static class Eventually
     /// <summary>Polls until the condition is true. An exception counts as false, and is reported if the deadline passes.</summary>
     /// <param name="what">What is waited for, for the message of a failure.</param>
     /// <param name="condition">The condition to poll.</param>
-    /// <param name="deadline">How long to ask; null: <see cref="DefaultDeadline"/>.</param>
+    /// <param name="deadline">How long to poll the condition; null for <see cref="DefaultDeadline"/>.</param>
     public static Task TrueAsync(string what, Func<Task<bool>> condition, TimeSpan? deadline = null) =>
         ResultAsync(what, async () => await condition() ? "" : null, deadline);
 
-    /// <summary>Asks until there is an answer that is not null, and returns it.</summary>
+    /// <summary>Polls a function until its result is not null, and returns that result.</summary>
     public static async Task<T> ResultAsync<T>(string what, Func<Task<T?>> question, TimeSpan? deadline = null) where T : class
     {
         TimeSpan limit = deadline ?? DefaultDeadline;

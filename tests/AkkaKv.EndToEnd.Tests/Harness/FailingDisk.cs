@@ -22,7 +22,7 @@ public sealed class FailingDisk : IDisposable
 
     private string Control => Path.Combine(_directory.FullName, "control");
 
-    /// <summary>Compiles the library. Nothing fails yet.</summary>
+    /// <summary>Compiles the fault-injection library. No disk operation fails yet.</summary>
     public static async Task<FailingDisk> CreateAsync()
     {
         var disk = new FailingDisk();
@@ -35,7 +35,7 @@ public sealed class FailingDisk : IDisposable
     /// <summary>The system's words for the error that an operation fails with.</summary>
     public static string ErrorOf(string operation) => operation == "write" ? "No space left on device" : "Input/output error";
 
-    /// <summary>From now on this operation, and no other, fails.</summary>
+    /// <summary>Makes one kind of disk operation fail from now on for matching files, replacing any earlier fault.</summary>
     /// <param name="operation">One of <see cref="Operations"/>.</param>
     /// <param name="pattern">A shell pattern for the whole path, in which * also matches /. For rename it is the new path.</param>
     public void Fail(string operation, string pattern)
@@ -47,7 +47,7 @@ public sealed class FailingDisk : IDisposable
     /// <summary>Waits until an operation has failed since <see cref="Fail"/>.</summary>
     public Task FailedAsync() => Eventually.TrueAsync($"a failure of '{File.ReadAllText(Control)}'", () => Task.FromResult(File.Exists(Control + ".hits")));
 
-    /// <summary>Nothing fails any more.</summary>
+    /// <summary>Makes all disk operations succeed again.</summary>
     public void Repair() => File.Delete(Control);
 
     /// <inheritdoc/>

@@ -4,6 +4,6 @@ namespace AkkaKv.EndToEnd.Tests.Harness;
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class LinuxFactAttribute : FactAttribute
 {
-    /// <summary>Looks at the operating system.</summary>
+    /// <summary>Skips the test unless the operating system is Linux.</summary>
     public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "needs Linux";
 }

@@ -21,7 +21,7 @@ public sealed class LocalCluster : IDisposable
     /// <summary>Port offset between the data nodes of consecutive shards.</summary>
     public const int ShardOffset = 100;
 
-    /// <summary>The router's port; the others follow from it.</summary>
+    /// <summary>The router's port, from which the ports of all other processes are derived.</summary>
     public int BasePort { get; }
 
     /// <summary>The router's port.</summary>
@@ -36,7 +36,7 @@ public sealed class LocalCluster : IDisposable
     /// <summary>The <c>akkakv local</c> process, the parent of all nodes.</summary>
     public TestProcess Process { get; }
 
-    /// <summary>Where configuration files and logs are.</summary>
+    /// <summary>The directory of the topology's configuration files and logs.</summary>
     public string Directory => _directory.FullName;
 
     /// <summary>Starts a topology and waits until it says that it is ready.</summary>

@@ -3,9 +3,9 @@ using AkkaKv.Commands;
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
 /// <summary>A real server that tests compare with. <c>tests/install-peers</c> provides the newer two under these names.</summary>
-/// <param name="Server">The server's program.</param>
-/// <param name="Cli">Its command-line client.</param>
-/// <param name="Version">The <c>redis-version</c> at which we are compared with it.</param>
+/// <param name="Server">The name of the server's executable.</param>
+/// <param name="Cli">The name of the server's command-line client.</param>
+/// <param name="Version">The <c>redis-version</c> setting at which AkkaKv is compared with this server.</param>
 internal sealed record Peer(string Server, string Cli, RedisVersion Version)
 {
     public const string Redis70Server = "redis-server";

@@ -10,10 +10,10 @@ namespace AkkaKv.EndToEnd.Tests.Harness;
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class RequiresPythonAttribute : FactAttribute
 {
-    /// <summary>The system's own, whatever else is in PATH.</summary>
+    /// <summary>The path of the system's own Python, whatever else is in PATH.</summary>
     public const string Program = "/usr/bin/python3";
 
-    /// <summary>Names the module.</summary>
+    /// <summary>Skips the test unless the system's Python has the named module.</summary>
     public RequiresPythonAttribute(string module) => Skip = NodeScripts.ScriptFolder is null ? "needs the source tree, which is not above the tests' binaries"
         : Has(module) ? null
         : $"needs {Program} with the module {module}, which this machine does not have";

@@ -52,7 +52,7 @@ public sealed class RespConnection : IDisposable
     /// <summary>Connects, sends one request, returns its reply.</summary>
     public static Task<RespValue> OnceAsync(int port, params string[] request) => OnceAsync(port, null, request);
 
-    /// <summary>As above, with TLS unless <paramref name="tls"/> is null.</summary>
+    /// <summary>Connects, sends one request and returns its reply, with TLS unless <paramref name="tls"/> is null.</summary>
     public static async Task<RespValue> OnceAsync(int port, SslClientAuthenticationOptions? tls, params string[] request)
     {
         using RespConnection connection = await OpenAsync(port, tls);
@@ -82,14 +82,14 @@ public sealed class RespConnection : IDisposable
         await SendRawAsync(bytes.WrittenMemory);
     }
 
-    /// <summary>Sends bytes as they are.</summary>
+    /// <summary>Sends raw bytes, without RESP encoding.</summary>
     public async Task SendRawAsync(ReadOnlyMemory<byte> bytes)
     {
         using var deadline = new CancellationTokenSource(Deadline);
         await _stream.WriteAsync(bytes, deadline.Token);
     }
 
-    /// <summary>Sends text as it is, in Latin-1.</summary>
+    /// <summary>Sends text in Latin-1, without RESP encoding.</summary>
     public Task SendRawAsync(string text) => SendRawAsync(Encoding.Latin1.GetBytes(text));
 
     /// <summary>The next reply or pushed message.</summary>

@@ -7,7 +7,7 @@ namespace AkkaKv.EndToEnd.Tests.Harness;
 /// <summary>A MinIO on a loopback port, with one empty bucket. Neither it nor its clients call any other host.</summary>
 public sealed class S3Server : IDisposable
 {
-    /// <summary>For <see cref="RequiresProgramAttribute"/>.</summary>
+    /// <summary>The name of the MinIO executable, for <see cref="RequiresProgramAttribute"/>.</summary>
     public const string Program = "minio";
 
     /// <summary>The bucket's name.</summary>
@@ -25,7 +25,7 @@ public sealed class S3Server : IDisposable
     /// <summary>The server's current process.</summary>
     public TestProcess Process { get; private set; }
 
-    /// <summary>Its URL.</summary>
+    /// <summary>The S3 server's endpoint URL.</summary>
     public string Endpoint => $"http://127.0.0.1:{_port}";
 
     /// <summary>The environment with which <c>akkakv</c> uses this server.</summary>
@@ -40,7 +40,7 @@ public sealed class S3Server : IDisposable
         ["AWS_EC2_METADATA_DISABLED"] = "true",
     };
 
-    /// <summary>Starts it, and waits until the bucket exists.</summary>
+    /// <summary>Starts the S3 server, and waits until the bucket exists.</summary>
     public static async Task<S3Server> StartAsync()
     {
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
@@ -58,12 +58,12 @@ public sealed class S3Server : IDisposable
         }
     }
 
-    /// <summary>A client with all rights.</summary>
+    /// <summary>Creates an S3 client with full permissions.</summary>
     public AmazonS3Client Connect() =>
         new(new BasicAWSCredentials(AccessKey, SecretKey),
             new AmazonS3Config { ServiceURL = Endpoint, AuthenticationRegion = Region, ForcePathStyle = true, MaxErrorRetry = 0 });
 
-    /// <summary>Kills it and starts it with the same files and port, without waiting for it.</summary>
+    /// <summary>Kills the S3 server and restarts it with the same files and port, without waiting until it is ready.</summary>
     public void Restart()
     {
         Process.Dispose();

@@ -11,17 +11,17 @@ public sealed class SmallDisk : IDisposable
     {
     }
 
-    /// <summary>Where it is.</summary>
+    /// <summary>The mount point of the small file system.</summary>
     public string Path => _directory.FullName;
 
-    /// <summary>How much fits on it now.</summary>
+    /// <summary>The free space on the small file system, in bytes.</summary>
     public long FreeBytes => new DriveInfo(Path).AvailableFreeSpace;
 
-    /// <summary>Whether this user may mount one; asked once.</summary>
+    /// <summary>Whether this user may mount a file system; checked once.</summary>
     public static bool IsPossible { get; } = Try();
 
-    /// <summary>Mounts one.</summary>
-    /// <exception cref="InvalidOperationException">It is not possible.</exception>
+    /// <summary>Mounts an in-memory file system of the given size.</summary>
+    /// <exception cref="InvalidOperationException">The file system cannot be mounted.</exception>
     public static SmallDisk Mount(int sizeKilobytes)
     {
         var disk = new SmallDisk();
@@ -37,7 +37,7 @@ public sealed class SmallDisk : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        // Lazily: a process that was killed may not be gone yet.
+        // Unmount lazily, because a killed process may still be using the file system.
         if (Run("umount", "-l", Path) == 0)
         {
             _directory.Delete();

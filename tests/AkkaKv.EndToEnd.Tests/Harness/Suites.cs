@@ -3,7 +3,7 @@ namespace AkkaKv.EndToEnd.Tests.Harness;
 /// <summary>The trait by which the project file and <c>.ci/run</c> choose the tests that they run.</summary>
 public static class Suites
 {
-    /// <summary>The trait's name.</summary>
+    /// <summary>The name of the xunit trait that assigns a test to a suite.</summary>
     public const string Name = "Suite";
 
     /// <summary>One test with real processes for each topology, and the tests that start none. They need no other program.</summary>

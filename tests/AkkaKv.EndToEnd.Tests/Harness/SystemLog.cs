@@ -25,7 +25,7 @@ public sealed class SystemLog : IDisposable
     private readonly Socket _socket = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
     private readonly ConcurrentQueue<string> _lines = new();
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates a private /dev directory for the test's programs.</summary>
     /// <param name="listens">Whether /dev/log exists and has a listener.</param>
     public SystemLog(bool listens = true)
     {
@@ -41,7 +41,7 @@ public sealed class SystemLog : IDisposable
     /// <summary>Whether this user may give a program a /dev of its own; asked once.</summary>
     public static bool IsPossible { get; } = Try();
 
-    /// <summary>Starts a program that has this log.</summary>
+    /// <summary>Starts a program whose /dev/log is the test's private syslog socket.</summary>
     public TestProcess Run(string program, params string[] arguments) =>
         TestProcess.Start("unshare", [.. Namespace, "sh", "-c", Start, _devices.FullName, program, .. arguments]);
 

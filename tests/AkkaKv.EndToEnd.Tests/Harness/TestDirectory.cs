@@ -5,10 +5,10 @@ public sealed class TestDirectory : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("akkakv-test-");
 
-    /// <summary>Its full path.</summary>
+    /// <summary>The temporary directory's full path.</summary>
     public string FullName => _directory.FullName;
 
-    /// <summary>Writes a file into it and returns the file's path.</summary>
+    /// <summary>Writes a file into the temporary directory and returns the file's path.</summary>
     public string Write(string name, string text)
     {
         string path = Path.Combine(FullName, name);

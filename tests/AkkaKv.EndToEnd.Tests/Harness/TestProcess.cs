@@ -28,22 +28,22 @@ public sealed class TestProcess : IDisposable
     public static string Program { get; } =
         Environment.GetEnvironmentVariable("TESTED_PROGRAM") ?? Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "akkakv.exe" : "akkakv");
 
-    /// <summary>Its process id.</summary>
+    /// <summary>The operating system's id of the process.</summary>
     public int Id => _process.Id;
 
-    /// <summary>True once it has ended.</summary>
+    /// <summary>Whether the process has exited.</summary>
     public bool HasEnded => _process.HasExited;
 
-    /// <summary>Its exit code.</summary>
+    /// <summary>The exit code of the process.</summary>
     public int ExitCode => _process.ExitCode;
 
-    /// <summary>Everything it has written so far, standard output and standard error.</summary>
+    /// <summary>Everything that the process has written so far to standard output and standard error.</summary>
     public string Output => string.Join('\n', _output);
 
-    /// <summary>Its standard input.</summary>
+    /// <summary>The standard input of the process.</summary>
     public StreamWriter Input => _process.StandardInput;
 
-    /// <summary>Starts any program.</summary>
+    /// <summary>Starts any program as a test process and collects its output.</summary>
     public static TestProcess Start(string program, params string[] arguments)
     {
         var info = new ProcessStartInfo(program);
@@ -84,7 +84,7 @@ public sealed class TestProcess : IDisposable
         return (code, process.Output);
     }
 
-    /// <summary>kill -9: it gets no chance to do anything.</summary>
+    /// <summary>Kills the process with SIGKILL, so that it cannot clean up.</summary>
     public void Kill() => _process.Kill();
 
     /// <summary>Sends a signal by its name (TERM, INT, STOP, CONT, …).</summary>
@@ -111,7 +111,7 @@ public sealed class TestProcess : IDisposable
         }
     }
 
-    /// <summary>Waits for its end and returns its exit code.</summary>
+    /// <summary>Waits for the process to exit and returns its exit code.</summary>
     public async Task<int> EndAsync(TimeSpan? deadline = null)
     {
         try
@@ -125,7 +125,7 @@ public sealed class TestProcess : IDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Waits until it has written a line that contains the text, and returns the line.</summary>
+    /// <summary>Waits until the process has written a line that contains the text, and returns the line.</summary>
     public Task<string> LineAsync(string text, TimeSpan? deadline = null) => Eventually.ResultAsync(
         $"a line with '{text}' from process {Id}",
         () =>

@@ -22,7 +22,7 @@ internal static class Chart
         return output;
     }
 
-    /// <summary>The first group of each match.</summary>
+    /// <summary>Returns the first capture group of each regex match in the rendered manifests.</summary>
     public static string[] Find(string manifests, string pattern) =>
         [.. Regex.Matches(manifests, pattern, RegexOptions.Multiline).Select(match => match.Groups[1].Value)];
 

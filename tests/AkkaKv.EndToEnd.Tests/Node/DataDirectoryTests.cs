@@ -59,7 +59,7 @@ public sealed class DataDirectoryTests : IDisposable
             await StopAsync(again);
         }
 
-        // A further node must not use the files of any of them.
+        // An additional node must not use the files of any earlier node.
         using var other = await DataNode.StartAsync(DataDir);
         Assert.Equal(0, (await other.CallAsync("DBSIZE")).Integer);
         Assert.Contains($"127.0.0.1-{ports[0]}", await other.Process.LineAsync("has data of other nodes"));

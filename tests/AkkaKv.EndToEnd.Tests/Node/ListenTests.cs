@@ -49,7 +49,7 @@ public sealed class ListenTests : IDisposable
         Assert.Equal($"unixsocket\n{SocketPath}\nunixsocketperm\n600", await CliAsync("CONFIG", "GET", "unixsocket", "unixsocketperm"));
         Assert.Contains("tcp_port:0", await CliAsync("INFO", "server"));
 
-        // What kill -9 leaves behind does not keep the next one from starting.
+        // The socket file that SIGKILL leaves behind must not keep the next node from starting.
         node.Kill();
         await node.EndAsync();
         Assert.True(File.Exists(SocketPath));

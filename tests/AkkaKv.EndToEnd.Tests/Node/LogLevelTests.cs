@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Node;
 
-/// <summary>CONFIG SET loglevel.</summary>
+/// <summary>Changing the log level at run time with CONFIG SET loglevel.</summary>
 public sealed class LogLevelTests
 {
     [Fact]

@@ -99,7 +99,7 @@ public sealed class OpenFileLimitTests : IDisposable
     private static Task SaveEndsAsync(RespConnection client, string status) => Eventually.TrueAsync($"a save that ends with {status}", async () =>
         (await client.CallAsync("INFO", "persistence")).Text.Contains($"rdb_last_bgsave_status:{status}", StringComparison.Ordinal));
 
-    /// <summary>The limit then applies to root too.</summary>
+    /// <summary>Starts a node with a limit on open files, in a way that makes the limit apply to root too.</summary>
     private TestProcess Start(int openFiles, int port, params string[] more)
     {
         string[] limited = ["prlimit", $"--nofile={openFiles}", TestProcess.Program,

@@ -5,7 +5,7 @@ using AkkaKv.EndToEnd.Tests.Tls;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
-/// <summary>A rule with a misspelt metric or label never fires, and promtool cannot know.</summary>
+/// <summary>Checks that the metrics and labels in the alert rules exist. A rule with a misspelt name never fires, and promtool cannot detect that.</summary>
 [Collection(SharedCluster.Collection)]
 public sealed class AlertMetricsTests(SharedCluster shared)
 {

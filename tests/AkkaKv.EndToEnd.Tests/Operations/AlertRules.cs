@@ -19,6 +19,6 @@ internal static class AlertRules
     public static IEnumerable<(string Metric, string Matchers)> Selectors(string rule) =>
         Regex.Matches(rule, @"\b(up|redis_\w+|akkakv_\w+|\w+(?=\{))\b(?:\{(.*?)\})?").Select(match => (match.Groups[1].Value, match.Groups[2].Value));
 
-    /// <summary>The first group of each match.</summary>
+    /// <summary>Returns the first capture group of each regex match in the text.</summary>
     public static IEnumerable<string> Find(string text, string pattern) => Regex.Matches(text, pattern).Select(match => match.Groups[1].Value);
 }

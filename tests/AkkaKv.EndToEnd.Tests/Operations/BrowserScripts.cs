@@ -9,7 +9,7 @@ internal static class BrowserScripts
     private static readonly string? Chromium = Programs.Find("chromium") ?? Programs.Find("chromium-browser") ?? Programs.Find("google-chrome");
     private static readonly string Folder = Path.Combine(NodeScripts.ScriptFolder ?? "", "..", "browser");
 
-    /// <summary>The reason to skip their tests; null if they can run.</summary>
+    /// <summary>The reason to skip the browser tests; null if they can run.</summary>
     public static string? WhyMissing() => Programs.WhyMissing("node", Path.GetFileName(Chromium ?? "chromium"))
         ?? (Directory.Exists(Path.Combine(Folder, "node_modules", "playwright-core"))
             ? null

@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
-/// <summary>The port for operators of data nodes.</summary>
+/// <summary>The HTTP port on which a data node serves metrics, health checks and the status page.</summary>
 public sealed class DataNodePortTests : IDisposable
 {
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(20) };

@@ -7,7 +7,7 @@ using AkkaKv.Server.Operations;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
-/// <summary>Operators see addresses as they would have to write them.</summary>
+/// <summary>Node addresses are shown to operators in the form in which they must be typed, with IPv6 in brackets.</summary>
 public sealed class NodeAddressTests
 {
     private static readonly NodeReport Replica = new()

@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
-/// <summary>The ports for operators in a cluster.</summary>
+/// <summary>The HTTP ports on which the nodes of a cluster serve metrics, health checks and the status page.</summary>
 [Collection(SharedCluster.Collection)]
 public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
 {
@@ -101,7 +101,7 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
     [LinuxFact]
     public async Task A_router_that_gets_SIGTERM_delivers_its_replies_to_a_slow_client_that_goes_on_sending()
     {
-        // More than a client's receive buffer takes, and less than the router's send buffer.
+        // The replies to this many reads exceed a client's receive buffer, but fit the router's send buffer.
         const int Reads = 50;
         string value = new('x', 20_000);
         using var directory = new TestDirectory();

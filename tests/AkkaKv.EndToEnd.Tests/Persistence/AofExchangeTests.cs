@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Persistence;
 
-/// <summary>redis-server starts from our append-only file and we from its.</summary>
+/// <summary>redis-server starts from AkkaKv's append-only file, and AkkaKv starts from redis-server's.</summary>
 public sealed class AofExchangeTests
 {
     private static readonly string[] On = ["akkakv.persistence.appendonly=on", "akkakv.persistence.save="];
@@ -30,7 +30,7 @@ public sealed class AofExchangeTests
             digest = await redis.EndAsync();
         }
 
-        // Its base is commands, not an RDB.
+        // The base file that redis-server wrote contains commands, not an RDB.
         Assert.Contains("appendonly.aof.3.base.aof", node.AofFiles());
         await node.RestartAsync();
         Assert.Equal(digest, await AofFolder.DigestAsync(node.Port));

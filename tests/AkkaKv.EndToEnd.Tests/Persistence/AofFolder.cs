@@ -14,19 +14,19 @@ internal static class AofFolder
     public static string[] AofFiles(this DataNode node) =>
         [.. Directory.GetFiles(node.AofPath()).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
 
-    /// <summary>The names of the files that the manifest names, and its own.</summary>
+    /// <summary>The file names that the AOF manifest lists, plus the manifest's own name.</summary>
     public static string[] NamedAofFiles(this DataNode node) =>
         [.. File.ReadLines(node.AofPath("appendonly.aof.manifest")).Where(line => !line.StartsWith('#')).Select(line => line.Split(' ')[1])
             .Append("appendonly.aof.manifest").Order(StringComparer.Ordinal)];
 
-    /// <summary>Kills it without warning and starts it again.</summary>
+    /// <summary>Kills the node with SIGKILL and starts it again.</summary>
     public static async Task KillAndRestartAsync(this DataNode node)
     {
         node.Process.Kill();
         await node.RestartAsync();
     }
 
-    /// <summary>A digest of all data.</summary>
+    /// <summary>The server's DEBUG DIGEST of all its data.</summary>
     public static async Task<string> DigestAsync(int port) => (await RespConnection.OnceAsync(port, "DEBUG", "DIGEST")).Text;
 
     /// <summary>Waits until no rewrite runs or is wanted, and says whether the last one succeeded.</summary>
@@ -49,14 +49,14 @@ internal static class AofFolder
         }
     }
 
-    /// <summary>Values of all types, expiries, transactions, scripts, several databases.</summary>
+    /// <summary>Writes values of all types, with expiries, transactions and scripts, in several databases.</summary>
     public static async Task WriteAllTypesAsync(int port, int seed)
     {
         var random = new Random(seed);
         using var connection = await RespConnection.OpenAsync(port);
         for (var number = 0; number < 100; number++)
         {
-            // Together, so that they share an fsync.
+            // Pipeline the requests, so that they share an fsync.
             string[][] requests = [["SELECT", $"{random.Next(4)}"], .. Requests(random, number)];
             var bytes = new ArrayBufferWriter<byte>();
             Array.ForEach(requests, request => RequestWriter.Write(bytes, request));

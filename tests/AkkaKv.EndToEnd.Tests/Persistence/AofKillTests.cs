@@ -25,7 +25,7 @@ public sealed class AofKillTests
         var acknowledged = new long[Clients];
         for (var kill = 0; kill < Kills; kill++)
         {
-            // One at a time, and many at once.
+            // Some clients send one request at a time, and others pipeline many.
             var clients = Enumerable.Range(0, Clients)
                 .Select(client => CountAsync(node.Port, $"client:{client}", acknowledged[client], client % 2 == 0 ? 1 : 16)).ToArray();
             if (kill % 3 == 1)

@@ -103,7 +103,7 @@ public sealed class FailingDiskStateTests : IDisposable
 
         (await StartAsync(disk, arguments)).Dispose();
 
-        // The address is written when it is another one than the directory's name says.
+        // The node writes its address file only when its address differs from the directory's name.
         Directory.Move(PathOf($"127.0.0.1-{_port}"), PathOf($"10.1.0.7-{_port}"));
         foreach (var operation in FailingDisk.Operations)
         {

@@ -31,7 +31,7 @@ public sealed class FailingDiskTests
             Assert.NotEqual(old, File.ReadAllBytes(path));
         }
 
-        // The new name is not durable before the directory is.
+        // A renamed file is not durable until its directory has been fsynced.
         disk.Fail("fsync", node.Folder);
         Assert.Contains("Input/output error", (await node.CallAsync("SAVE")).Text);
     }

@@ -263,7 +263,7 @@ public sealed class RdbFileTests
             (await RespConnection.InfoAsync(master.Port, "stats", "sync_full"), await RespConnection.InfoAsync(master.Port, "stats", "sync_partial_ok")));
     }
 
-    /// <summary>A request whose connection ends instead of an answer.</summary>
+    /// <summary>Sends a request that closes the connection instead of replying.</summary>
     private static async Task SendAsync(DataNode node, string[] request)
     {
         using var connection = await node.ConnectAsync();

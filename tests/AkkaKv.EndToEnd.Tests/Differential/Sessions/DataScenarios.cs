@@ -100,7 +100,7 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
             };
         }
 
-        // One of the users may not discard.
+        // Follow DISCARD with EXEC, because one of the users is not permitted to run DISCARD.
         yield return pool.Chance(85) ? Of("EXEC") : pool.Chance(80) ? Of("DISCARD", "EXEC") : Of(pool.Pick("RESET", "EXEC now"), "EXEC");
     }
 

@@ -13,7 +13,7 @@ internal enum RequestTreatment
     /// <summary>The router must answer with an error. The single server gets an unknown command instead.</summary>
     Refused,
 
-    /// <summary>Neither gets it: its replies cannot be compared.</summary>
+    /// <summary>The request is sent to neither server, because its replies cannot be compared.</summary>
     LeftOut,
 }
 
@@ -28,7 +28,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     private static readonly string[] ForAllShards = ["KEYS", "DBSIZE", "FLUSHALL", "FLUSHDB", "SCAN", "RANDOMKEY", "SWAPDB", "SAVE"];
     private static readonly string[] Blocking = ["BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BLMPOP", "BZPOPMIN", "BZPOPMAX", "BZMPOP"];
 
-    /// <summary>A value that was copied to another node may be stored in another way there.</summary>
+    /// <summary>Commands that show how a value is stored, which may change when the value is copied to another node.</summary>
     private static readonly string[] AboutStorage = ["OBJECT", "PFDEBUG", "XINFO"];
 
     private static readonly string[] QueuedWithoutKeys =
@@ -45,7 +45,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
 
     public bool IsInTransaction { get; private set; }
 
-    /// <summary>Whether a client has named this one in CLIENT TRACKING.</summary>
+    /// <summary>Whether some client has named this connection as the REDIRECT target of CLIENT TRACKING.</summary>
     public bool IsRedirectTarget { get; set; }
 
     /// <summary>Whether a request ever got NOAUTH.</summary>
@@ -54,22 +54,20 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     /// <summary>Whether WATCH was ever sent.</summary>
     public bool HasWatched { get; private set; }
 
-    /// <summary>
-    /// Whether a failover may close its connection: it cannot be notified to drop its cache, or its current user may not repeat its subscriptions.
-    /// </summary>
+    /// <summary>Whether a failover may close the client's connection: the client cannot be notified to drop its cache, or its current user may not repeat its subscriptions.</summary>
     public bool EndsWithMaster { get; private set; }
 
     public static bool MayBlock(Request request) =>
         Blocking.Contains(request.Name) || (request.Name == "XREAD" && Has(request, "BLOCK"));
 
-    /// <summary>A request for several slots that is wrong in another way may get that error, although its user may not send it either.</summary>
+    /// <summary>Whether the router answered a different error instead of NOPERM, which is allowed for a multi-slot request that is also wrong in another way.</summary>
     public static bool IsOtherError(Request request, Frame expected, Frame actual) => expected.Text.StartsWith("-NOPERM", StringComparison.Ordinal)
         && actual.Text.StartsWith("-ERR ", StringComparison.Ordinal) && SlotsOf(request).Length > 1;
 
     public static bool Has(Request request, string word) =>
         request.Arguments.Any(argument => Encoding.Latin1.GetString(argument).Equals(word, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Null if the command is unknown or has a wrong number of arguments.</summary>
+    /// <summary>The request's row in the command table; null if the command is unknown or has a wrong number of arguments.</summary>
     public static CommandRow? RowOf(Request request) =>
         CommandTable.Default.FindForCall(new OwnedArguments(request.Arguments).View) is { Handler: not null } row
             && row.AcceptsCount(request.Arguments.Length) ? row : null;
@@ -139,14 +137,14 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         _ when IsInTransaction && (_hasSubscribed || (IsRedirectTarget && _isResp3)) && !options.HasNewerCommands
             && row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) => true,
 
-        // It tells a NOLOOP client of its own scripts' writes.
+        // Redis notifies a NOLOOP client of its own scripts' writes.
         { Group: CommandGroup.Scripting, Parent: null } => _ignoresOwnBroadcasts,
 
         // Redis 7.0 crashes when a subscriber takes its own channels away, and does not check the right to the key of a PFMERGE without sources.
         { FullName: "acl|setuser" } => _hasSubscribed,
         { Name: "pfmerge" } => request.Arguments.Length == 2,
 
-        // One call visits one shard. A whole scan is compared at the end of the session.
+        // One SCAN call visits only one shard, so only a whole scan is compared, at the end of the session.
         { FullName: "scan" } => options.HasShards,
         _ => options.Disturbance != Disturbance.None && AboutStorage.Contains(request.Name),
     };

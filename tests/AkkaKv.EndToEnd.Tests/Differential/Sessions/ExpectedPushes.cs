@@ -19,7 +19,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
     /// <summary>After the router has invalidated everything by itself, it owes no invalidation for what was read before.</summary>
     private HashSet<string>? _invalidatedSinceFlush;
 
-    /// <summary>A push that has not arrived yet; null if all have.</summary>
+    /// <summary>An expected push that the router has not sent yet; null if none is missing.</summary>
     public string? Missing =>
         _messages.Values.FirstOrDefault(queue => queue.Count > 0)?.Peek() ?? _due.Select(key => $"the invalidation of {key}").FirstOrDefault();
 

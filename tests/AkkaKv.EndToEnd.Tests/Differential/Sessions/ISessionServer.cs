@@ -19,6 +19,6 @@ internal interface ISessionSocket : IDisposable
 
     void ShutDownSending();
 
-    /// <summary>What has arrived, which may be nothing. Null when the server has ended the connection and everything is read.</summary>
+    /// <summary>Returns the bytes that have arrived, possibly none. Null when the server has closed the connection and everything is read.</summary>
     byte[]? Receive();
 }

@@ -28,7 +28,7 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionOptions options)
         "FUNCTION RESTORE nonsense", "CLIENT UNPAUSE", "CLIENT PAUSE 0 WRITE", "MIGRATE 127.0.0.1 1 {a}nothing 0 1",
     ];
 
-    /// <summary>They are for a single server. The arguments make them harmless if they get through.</summary>
+    /// <summary>Commands that the router of several shards refuses, because they are for a single server. Their arguments make them harmless if they get through.</summary>
     private static readonly string[] RefusedWithShards = ["REPLICAOF NO ONE", "SLAVEOF NO ONE", "FAILOVER ABORT", "SHUTDOWN ABORT", "PSYNC ? -1", "SYNC"];
 
     private static readonly CommandRow[] RowsWithArguments =
@@ -53,7 +53,7 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionOptions options)
             ? pool.Pick<string>(RefusedWithShards)
             : pool.Pick<string>(Orders);
 
-        // It can end another client's wait.
+        // SWAPDB gets its own turn, because it can unblock another client.
         yield return Of(line) with { IsAlone = line.StartsWith("SWAPDB", StringComparison.Ordinal) };
     }
 

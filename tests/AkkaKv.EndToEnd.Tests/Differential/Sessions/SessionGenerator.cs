@@ -8,7 +8,7 @@ internal static class SessionGenerator
 {
     public const int Clients = 4;
 
-    /// <summary>One slot at each of three shards.</summary>
+    /// <summary>Three hash tags, one for a slot in each of three shards.</summary>
     public static readonly string[] Tags = ["{b}", "{c}", "{a}"];
 
     private const int Turns = 60;

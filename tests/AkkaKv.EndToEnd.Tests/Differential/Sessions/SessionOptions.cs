@@ -5,10 +5,10 @@ internal enum Disturbance
 {
     None,
 
-    /// <summary>Slots move.</summary>
+    /// <summary>Slots move between shards during the sessions.</summary>
     Moves,
 
-    /// <summary>Masters also give their role away.</summary>
+    /// <summary>Slots move, and masters hand their role over to replicas.</summary>
     Handovers,
 
     /// <summary>Masters are killed.</summary>

@@ -42,7 +42,7 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
     /// <summary>Returns when a single server has executed what was sent to it before, and has sent all that follows from it.</summary>
     public void CatchUp()
     {
-        // The first reply may leave in the same round of the server's loop as the others, and before them.
+        // Ping twice: the first reply may be sent in the same round of the server's event loop as other clients' replies, and before them.
         Ask("PING");
         Ask("PING");
     }

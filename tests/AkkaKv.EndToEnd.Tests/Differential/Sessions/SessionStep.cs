@@ -5,25 +5,25 @@ internal enum ConnectionEnding
 {
     None,
 
-    /// <summary>Shuts down its sending side and reads on.</summary>
+    /// <summary>The client shuts down its sending side and keeps reading.</summary>
     HalfClose,
 
-    /// <summary>Closes without reading.</summary>
+    /// <summary>The client closes the connection without reading its replies.</summary>
     Close,
 
-    /// <summary>Sends bytes that are no request.</summary>
+    /// <summary>The client sends bytes that are not valid RESP.</summary>
     ProtocolError,
 }
 
 /// <summary>Requests that stay together when a session is shortened.</summary>
-/// <param name="Requests">In a CLIENT command, <c>@2</c> stands for the latest id of client 2.</param>
-/// <param name="Ending">What follows them.</param>
+/// <param name="Requests">The step's requests. In a CLIENT command, <c>@2</c> stands for the latest id of client 2.</param>
+/// <param name="Ending">What the client does with its connection after the requests.</param>
 internal sealed record SessionStep(IReadOnlyList<Request> Requests, ConnectionEnding Ending = ConnectionEnding.None)
 {
-    /// <summary>Steps with the same number are one pipeline. The next turn begins when this one has had all its effects.</summary>
+    /// <summary>The step's turn number. Steps of one turn form one pipeline, and the next turn begins when all their effects are complete.</summary>
     public int Turn { get; init; }
 
-    /// <summary>The client that sends them. It connects if it has no connection.</summary>
+    /// <summary>The number of the client that sends the step's requests. It connects if it has no connection.</summary>
     public int Client { get; init; }
 
     /// <summary>Whether the step needs a turn of its own, because a real Redis would race with the requests around it.</summary>
