@@ -10,7 +10,7 @@ internal static partial class ThreadTime
 {
     private const int ThreadCpuTime = 3;
 
-    /// <summary>Nanoseconds used so far.</summary>
+    /// <summary>The calling thread's processor time so far, in nanoseconds.</summary>
     public static long Nanoseconds() => ReadClock(ThreadCpuTime) ?? (long)(Stopwatch.GetTimestamp() * (1e9 / Stopwatch.Frequency));
 
     /// <summary>One of Linux's clocks in nanoseconds, or null if it cannot be read.</summary>

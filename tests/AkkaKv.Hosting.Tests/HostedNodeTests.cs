@@ -91,7 +91,7 @@ public sealed class HostedNodeTests
         Assert.True(values["akkakv.memory.used"] > 0);
     }
 
-    /// <summary>A service that needs the node at both ends of its life.</summary>
+    /// <summary>A hosted service that uses the node both when it starts and when it stops.</summary>
     private sealed class NodeUsingService(AkkaKvServer server) : IHostedService
     {
         public long Visits { get; private set; }
@@ -107,7 +107,7 @@ public sealed class HostedNodeTests
         }
     }
 
-    /// <summary>Keeps what is logged.</summary>
+    /// <summary>A logger provider that collects the logged lines.</summary>
     private sealed class CollectingLoggerProvider : ILoggerProvider
     {
         public ConcurrentQueue<string> All { get; } = [];

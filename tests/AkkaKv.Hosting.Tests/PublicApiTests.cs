@@ -7,7 +7,7 @@ public sealed class PublicApiTests
 {
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    /// <summary>Applications are compiled against it. A change that is meant goes into src/AkkaKv.Hosting/PublicApi.txt, where a reviewer sees it.</summary>
+    /// <summary>Applications are compiled against the public API. An intended change goes into src/AkkaKv.Hosting/PublicApi.txt, where a reviewer sees it.</summary>
     [Fact]
     public void The_public_API_matches_PublicApi_txt()
     {
@@ -25,7 +25,7 @@ public sealed class PublicApiTests
         Assert.Equal(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "PublicApi.txt")), api.ToString());
     }
 
-    /// <summary>Null for a member that is listed as part of another.</summary>
+    /// <summary>Describes a public member; null for one that is listed as part of another member.</summary>
     private static string? Describe(MemberInfo member) => member switch
     {
         ConstructorInfo constructor => $"{constructor.DeclaringType!.Name}({Parameters(constructor)})",

@@ -177,7 +177,7 @@ public sealed class SingleNodeTests
             }
             catch (IOException)
             {
-                // It has ended meanwhile.
+                // The thread has ended meanwhile.
                 continue;
             }
 
@@ -185,7 +185,7 @@ public sealed class SingleNodeTests
         }
     }
 
-    /// <summary>A start asks for loggers when it has begun.</summary>
+    /// <summary>Cancels a node's start while it is under way, at the moment when it asks for a logger.</summary>
     private sealed class CancelWhenAsked(CancellationTokenSource source) : ILoggerFactory
     {
         public ILogger CreateLogger(string categoryName)

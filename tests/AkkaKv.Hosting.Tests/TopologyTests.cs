@@ -10,7 +10,7 @@ public sealed class TopologyTests
         await using var topology = await AkkaKvTopology.StartAsync();
         await using var routed = await ConnectionMultiplexer.ConnectAsync(topology.ConnectionString);
         await routed.GetDatabase().StringSetAsync("key", "value");
-        // All replicas have it, so whichever is promoted has it, too.
+        // Wait until all replicas have the write, so that whichever is promoted has it too.
         Assert.Equal(2, (int)await routed.GetDatabase().ExecuteAsync("WAIT", 2, 10_000));
 
         await topology.StopMasterAsync();

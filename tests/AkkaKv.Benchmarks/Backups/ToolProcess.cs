@@ -23,10 +23,10 @@ internal sealed class ToolProcess : IDisposable
         _process.BeginErrorReadLine();
     }
 
-    /// <summary>The lag in each line of progress so far. It needs <c>--json</c>.</summary>
+    /// <summary>The lag in each progress line so far, in milliseconds. Requires <c>--json</c>.</summary>
     public IEnumerable<long> LagsMs => _lines.Where(line => line.StartsWith('{')).Select(line => (long?)JsonNode.Parse(line)!["lag_ms"]).OfType<long>();
 
-    /// <summary>Runs the program to its end. Returns the time with its start, and its largest resident memory.</summary>
+    /// <summary>Runs the program to its end. Returns the elapsed time including startup, and the peak resident memory.</summary>
     public static (TimeSpan Time, long PeakBytes) Run(string program, params string[] arguments)
     {
         using var tool = new ToolProcess(program, arguments);
@@ -39,7 +39,7 @@ internal sealed class ToolProcess : IDisposable
         return tool._process is { HasExited: true, ExitCode: 0 } ? (tool._time.Elapsed, peakBytes) : throw tool.Failure();
     }
 
-    /// <summary>Waits for the next line that has a lag.</summary>
+    /// <summary>Waits for the next progress line that reports a lag.</summary>
     public void AwaitLag()
     {
         var before = LagsMs.Count();
@@ -61,7 +61,7 @@ internal sealed class ToolProcess : IDisposable
         }
         catch (InvalidOperationException)
         {
-            // It has just ended.
+            // The process has just exited.
             return 0;
         }
     }

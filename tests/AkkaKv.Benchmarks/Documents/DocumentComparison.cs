@@ -134,7 +134,7 @@ internal static class DocumentComparison
         return (name, resident / document.Length);
     }
 
-    /// <param name="Name">What the table shows.</param>
+    /// <param name="Name">The request's label in the result table.</param>
     /// <param name="Words">The request's text, in the syntax of <see cref="RequestBatch"/>.</param>
     /// <param name="Keys">Exclusive upper bound of the request's random numbers; with 0 each number is new.</param>
     /// <param name="Preparation">Commands before each turn, with semicolons between them.</param>

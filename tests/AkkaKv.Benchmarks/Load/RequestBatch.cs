@@ -16,11 +16,9 @@ internal sealed class RequestBatch
     private readonly int[] _offsets;
     private readonly int _keys;
 
-    /// <param name="request">
-    /// Words with blanks between them. Each # becomes a number of twelve digits. A semicolon separates commands that count as one request.
-    /// </param>
-    /// <param name="pipeline">Requests in the batch.</param>
-    /// <param name="keys">Numbers are drawn at random from below this. With 0 they are the request's own number instead, which fills a data set.</param>
+    /// <param name="request">The request as space-separated words. Each # becomes a number of twelve digits. A semicolon separates commands that count as one request.</param>
+    /// <param name="pipeline">The number of requests in the batch.</param>
+    /// <param name="keys">Exclusive upper bound of the random key numbers. With 0 each request uses its own sequence number, which fills a data set.</param>
     public RequestBatch(string request, int pipeline, int keys)
     {
         var commands = request.Replace("#", Placeholder, StringComparison.Ordinal).Split(';');
@@ -57,7 +55,7 @@ internal sealed class RequestBatch
 
     private static string Encode(string[] words) => $"*{words.Length}\r\n{string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"))}";
 
-    /// <summary>SplitMix64, scaled to the key space.</summary>
+    /// <summary>Draws a key number with SplitMix64, scaled to the key space.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private uint Draw(ulong index)
     {

@@ -36,7 +36,7 @@ internal sealed record SideBySideOptions
 
     public required int Rounds { get; init; }
 
-    /// <summary>An earlier build of akkakv to compare with; empty for none.</summary>
+    /// <summary>A second akkakv build to compare with; empty for none.</summary>
     public required string Before { get; init; }
 
     public required string[] Peers { get; init; }

@@ -154,7 +154,7 @@ internal sealed class RandomRedisConf
             && (parameter.Is(SettingTraits.OneValue) ? parameter.Check(text) : parameter.Change(new ServerSettings(), text)) is null;
     }
 
-    /// <summary>Randomly adds quotes to a value that needs none.</summary>
+    /// <summary>Randomly quotes or escapes a value that needs no quotes.</summary>
     private string Spelled(string value) => value.AsSpan().IndexOfAny("\"' \\") >= 0 ? value : _random.Next(6) switch
     {
         0 => $"\"{value}\"",

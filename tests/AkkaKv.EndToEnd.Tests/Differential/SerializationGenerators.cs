@@ -14,7 +14,7 @@ internal static class SerializationGenerators
         pool => [pool.Word("RESTORE"), pool.Key(), pool.UnixMilliseconds(), Payload(pool, payloads), pool.Word("ABSTTL"), pool.Word("REPLACE")],
         pool => [pool.Word("DEL"), pool.Key()],
         pool => [pool.Word("DEBUG"), pool.Word("DIGEST-VALUE"), pool.Key(), pool.Key(), pool.Key()],
-        // Rarely, because the digest reads all data and is compared at the end anyway.
+        // Draw DEBUG DIGEST rarely, because it reads all data and is compared at the end anyway.
         pool => pool.Chance(10) ? [pool.Word("DEBUG"), pool.Word("DIGEST")] : [pool.Word("TYPE"), pool.Key()],
         pool => [pool.Word("OBJECT"), pool.Word("ENCODING"), pool.Key()],
         pool => pool.Chance(20) ? [pool.Word("SET"), pool.Key(), pool.Value()] : [pool.Word("PERSIST"), pool.Key()],

@@ -2,7 +2,7 @@ using AkkaKv.Server.Administration;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>Has a sentinel replace a master that is alive.</summary>
+/// <summary>Asks a sentinel to fail over a healthy master.</summary>
 public static class PlannedFailover
 {
     /// <summary>

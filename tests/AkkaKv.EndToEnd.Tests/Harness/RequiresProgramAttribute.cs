@@ -4,7 +4,7 @@ namespace AkkaKv.EndToEnd.Tests.Harness;
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class RequiresProgramAttribute : FactAttribute
 {
-    /// <summary>Names the programs, as they are called in a shell.</summary>
+    /// <summary>Skips the test unless all the named programs are on the PATH.</summary>
     public RequiresProgramAttribute(params string[] programs) => Skip = Programs.WhyMissing(programs);
 }
 
@@ -12,7 +12,7 @@ public sealed class RequiresProgramAttribute : FactAttribute
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class RequiresProgramTheoryAttribute : TheoryAttribute
 {
-    /// <summary>Names the programs, as they are called in a shell.</summary>
+    /// <summary>Skips the theory unless all the named programs are on the PATH.</summary>
     public RequiresProgramTheoryAttribute(params string[] programs) => Skip = Programs.WhyMissing(programs);
 }
 

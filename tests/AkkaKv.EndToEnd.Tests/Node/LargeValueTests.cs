@@ -20,7 +20,7 @@ public sealed class LargeValueTests
         {
             foreach (int length in Lengths)
             {
-                // All at once, so that one value ends and the next begins in the same buffer.
+                // Pipeline all requests, so that one value ends and the next begins in the same buffer.
                 string value = Text(length, length);
                 string[][] requests =
                 [
@@ -149,7 +149,7 @@ public sealed class LargeValueTests
 
         for (int i = 0; i < 10; i++)
         {
-            // Together, so that the second is executed before the connection gets anything else.
+            // Send both requests together, so that the second is executed before the connection receives anything else.
             await client.SendRawAsync(
                 $"*3\r\n$3\r\nSET\r\n$5\r\nlarge\r\n$20000000\r\n{Text(20_000_000, i)}\r\n*3\r\n$3\r\nSET\r\n$7\r\nsmall:0\r\n$1\r\n1\r\n");
             Assert.Equal("OK", (await client.ReceiveAsync()).Text);

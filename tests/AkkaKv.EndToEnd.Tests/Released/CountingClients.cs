@@ -51,7 +51,7 @@ internal sealed class CountingClients : IAsyncDisposable
         Assert.Equal(_counts.Select(count => $"{count}"), values);
     }
 
-    /// <summary>Lets each client have its last reply.</summary>
+    /// <summary>Stops the clients after each has received its outstanding reply.</summary>
     public Task StopAsync()
     {
         _isStopping = true;

@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.Released;
 /// <summary>The files that released versions have written; they lie beside this source file, in a folder for each commit.</summary>
 internal static class ReleasedFiles
 {
-    /// <summary>The full path of one of the files or folders.</summary>
+    /// <summary>The full path of a file or folder that a released version wrote.</summary>
     public static string PathOf(params string[] parts) => Path.Combine([Here(), .. parts]);
 
     /// <summary>Copies a folder with everything in it.</summary>

@@ -61,7 +61,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         }
     }
 
-    /// <summary>One replica, the master, the other replica: so each release leads the other for a while.</summary>
+    /// <summary>Upgrades one replica, then the master, then the other replica, so that each release is the other's master for a while.</summary>
     private async Task UpgradeShardAsync(int shard)
     {
         var master = await MasterOfAsync(shard);
@@ -112,7 +112,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         await _clients.AssertProgressAsync($"the upgrade of {port}");
     }
 
-    /// <summary>Between a shard of the release and an upgraded one.</summary>
+    /// <summary>Moves slots in both directions between a shard that runs the old release and an upgraded one.</summary>
     private async Task MoveSlotsBothWaysAsync()
     {
         foreach (var (shard, slots) in ((int, string)[])[(1, "0-2999"), (0, "9000-11999")])

@@ -55,7 +55,7 @@ public sealed class AllTypesSyncTests
         Assert.Equal(await ours.CallAsync("DEBUG", "DIGEST"), await redis.CallAsync("DEBUG", "DIGEST"));
     }
 
-    /// <summary>Values of every type, small and large, some with an expiry, in two databases.</summary>
+    /// <summary>Writes values of every type, small and large, some with an expiry, into two databases.</summary>
     private static async Task FillAsync(RedisPeer redis)
     {
         using var connection = await RespConnection.OpenAsync(redis.Port);

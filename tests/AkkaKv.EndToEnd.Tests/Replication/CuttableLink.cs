@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>A port that leads to another one, and can be cut.</summary>
+/// <summary>A TCP proxy to another port, whose connections the test can cut.</summary>
 internal sealed class CuttableLink : IDisposable
 {
     private readonly int _target;
@@ -56,7 +56,7 @@ internal sealed class CuttableLink : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // The end of the test.
+            // The test has ended and stopped the listener.
         }
     }
 
@@ -75,7 +75,7 @@ internal sealed class CuttableLink : IDisposable
         }
         catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException or InvalidOperationException)
         {
-            // Cut.
+            // The connection was cut.
         }
 
         near.Dispose();

@@ -8,7 +8,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>Each server gets forms that it understands, or is refused with the key and the reason.</summary>
+/// <summary>Each Redis or Valkey replica gets data in a form that it understands, or is refused with the key and the reason.</summary>
 public sealed class DialectTests
 {
     [RequiresProgram(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
@@ -21,7 +21,7 @@ public sealed class DialectTests
         using var old = new RealRedis(Peer.Redis70, follow);
         using var valkey = new RealRedis(Peer.Valkey, follow);
 
-        // So its handshake is that of Redis 7.0 and 7.4.
+        // Without the RDB channel, Redis 8.8's handshake is the same as that of Redis 7.0 and 7.4.
         using var newer = new RealRedis(Peer.Redis88, [.. follow, "--repl-rdb-channel", "no"]);
         Assert.Equal(3, client.Ask("WAIT", "3", "15000").Integer);
 
@@ -51,7 +51,7 @@ public sealed class DialectTests
         var id = client.Ask(add).Text;
         await AssertRefusedAsync(attached);
 
-        // This one is found out only by its snapshot.
+        // A replica that attaches later is recognised as incompatible only when its snapshot is made.
         using var late = new RealRedis(Peer.Valkey, follow);
         await Eventually.TrueAsync("the snapshot", async () => await master.InfoAsync("stats", "sync_full") == "2");
         await AssertRefusedAsync(late);
@@ -242,7 +242,7 @@ public sealed class DialectTests
         connection.Ask("HEXPIRE", "h", "1000", "FIELDS", "1", "f");
     }
 
-    /// <summary>The answer to PSYNC in the name of the server on <paramref name="replica"/>.</summary>
+    /// <summary>Sends PSYNC on behalf of the server on port <paramref name="replica"/>, and returns the master's answer.</summary>
     private static string AskForSnapshot(int master, int replica, params string[] options)
     {
         using var connection = new RawConnection(master);

@@ -131,7 +131,7 @@ public sealed class FailoverCommandTests
         }
     }
 
-    /// <summary>A client writes all the time; after the failover the old master has what the new one has, and continued.</summary>
+    /// <summary>Runs FAILOVER while a client keeps writing. Afterwards the old master must have the new master's data, by a partial resynchronisation.</summary>
     private static async Task ExchangeAsync(IServer master, IServer replica)
     {
         using var client = await RespConnection.OpenAsync(master.Port);
@@ -145,7 +145,7 @@ public sealed class FailoverCommandTests
                 var reply = await client.CallAsync("INCR", "n");
                 if (reply.IsError)
                 {
-                    // Only a Redis answers this, because it keeps its clients connected.
+                    // Only Redis answers READONLY here, because it keeps its clients connected after a demotion.
                     Assert.Equal("READONLY You can't write against a read only replica.", reply.Text);
                     break;
                 }
@@ -154,7 +154,7 @@ public sealed class FailoverCommandTests
             }
             catch (EndOfStreamException)
             {
-                // A node that is master no more disconnects its clients.
+                // A demoted AkkaKv master disconnects its clients.
                 break;
             }
         }

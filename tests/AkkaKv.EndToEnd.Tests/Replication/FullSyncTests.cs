@@ -68,7 +68,7 @@ public sealed class FullSyncTests
 
         Assert.InRange(long.Parse((await master.InfoAsync("memory", "used_memory_snapshots"))!), 10_000_000, 45_000_000);
 
-        // Each value once as it was, and the end mark at the end.
+        // The snapshot must contain each original value once, followed by the end mark.
         var (received, mark) = (0L, "");
         var buffer = new byte[1 << 20];
         var tail = "";

@@ -7,8 +7,8 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
 /// <summary>The bytes that a master sends in a full resynchronisation.</summary>
-/// <param name="Snapshot">The RDB.</param>
-/// <param name="Stream">The commands after it.</param>
+/// <param name="Snapshot">The RDB snapshot that the master sent.</param>
+/// <param name="Stream">The replication stream that followed the snapshot.</param>
 internal sealed record MasterTranscript(byte[] Snapshot, byte[] Stream)
 {
     /// <summary>Attaches to a master as a replica without end marks, lets it write, and keeps what comes until <paramref name="endMarker"/>.</summary>

@@ -97,7 +97,7 @@ public sealed class HostileMasterTests
     private static byte[] Transfer(byte[] snapshot, byte[] stream) =>
         [.. Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"+FULLRESYNC {Id} 0\r\n${snapshot.Length}\r\n")), .. snapshot, .. stream];
 
-    /// <summary>Lets the replica ask for everything, at once, and gives it these bytes.</summary>
+    /// <summary>Makes the replica request a full resynchronisation immediately, and answers it with the given bytes.</summary>
     private static async Task AttachAsync(DataNode replica, HostileMaster master, int round, byte[] bytes)
     {
         var serving = master.ServeOnceAsync(bytes);

@@ -17,13 +17,13 @@ internal sealed class InProcessNode : IServer, IAsyncDisposable
 
     public int Port { get; }
 
-    /// <summary>Where its files are.</summary>
+    /// <summary>The directory of the node's files.</summary>
     public string Folder => _directory.FullName;
 
     /// <summary>Starts a node; settings as given for --set.</summary>
     public static Task<InProcessNode> StartAsync(params string[] sets) => StartWithFilesAsync(_ => { }, sets);
 
-    /// <summary>The same, after <paramref name="fill"/> has put files into the node's own directory.</summary>
+    /// <summary>Starts a node after <paramref name="fill"/> has put files into the node's own directory.</summary>
     public static async Task<InProcessNode> StartWithFilesAsync(Action<string> fill, params string[] sets)
     {
         var port = FreePorts.One();

@@ -113,7 +113,7 @@ public sealed class PeerDataTests
         }
     }
 
-    /// <summary>One round before the replica attaches, one while it does, and one in the stream.</summary>
+    /// <summary>Sends one round of random writes before the replica attaches, one while it attaches, and one afterwards.</summary>
     private static async Task ReplicateUnderLoadAsync(Peer peer, int master, int replica)
     {
         var load = new RandomLoad(peer, Seed);

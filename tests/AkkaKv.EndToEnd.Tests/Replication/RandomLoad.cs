@@ -16,8 +16,8 @@ internal sealed class RandomLoad
 
     private readonly CommandGenerator[] _clients;
 
-    /// <param name="peer">Only commands that it knows are drawn.</param>
-    /// <param name="seed">The seed.</param>
+    /// <param name="peer">The kind of server; only commands that it supports are drawn.</param>
+    /// <param name="seed">The seed of the random generator.</param>
     public RandomLoad(Peer peer, int seed)
     {
         Generator[][] families =

@@ -26,10 +26,10 @@ internal sealed class RedisPeer : IServer, IDisposable
 
     public int Port { get; } = FreePorts.One();
 
-    /// <summary>What it has logged.</summary>
+    /// <summary>The log output of the redis-server.</summary>
     public string Log { get; private set; } = "";
 
-    /// <summary>Starts it and waits until it answers.</summary>
+    /// <summary>Starts a redis-server and waits until it answers.</summary>
     public static async Task<RedisPeer> StartAsync(params string[] arguments)
     {
         var peer = new RedisPeer(arguments);
@@ -45,7 +45,7 @@ internal sealed class RedisPeer : IServer, IDisposable
         }
     }
 
-    /// <summary>Sends it a signal by its name (STOP, CONT, …).</summary>
+    /// <summary>Sends the redis-server a signal by its name (STOP, CONT, …).</summary>
     public void Signal(string name) => TestProcess.Signal(_process.Id, name);
 
     public void Dispose()

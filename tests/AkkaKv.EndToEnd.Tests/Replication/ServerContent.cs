@@ -20,7 +20,7 @@ internal static class ServerContent
         AssertSame(Read(master), replica);
     }
 
-    /// <summary>Fails with the lines that differ.</summary>
+    /// <summary>Asserts that a server has the expected data, and otherwise fails with the lines that differ.</summary>
     public static void AssertSame(List<string> expected, int port)
     {
         Assert.NotEmpty(expected);
@@ -74,13 +74,11 @@ internal static class ServerContent
         var pairs = connection.Ask("HGETALL", key).Items.Chunk(2).ToList();
         var expiries = connection.Ask(["HPEXPIRETIME", key, "FIELDS", $"{pairs.Count}", .. pairs.Select(pair => Encoding.Latin1.GetString(pair[0].Bytes))]);
 
-        // Redis 7.0 does not know the command.
+        // Redis 7.0 has no field expiries, and answers the query for them with an error.
         return pairs.Select((pair, index) => $"{Show(pair[0])} {Show(pair[1])} until {(expiries.IsError ? -1 : expiries[index].Integer)}");
     }
 
-    /// <summary>
-    /// Without delivery counts, idle consumers and entries-read: the real servers do not propagate every change of those to their own replicas either.
-    /// </summary>
+    /// <summary>Describes a stream without delivery counts, idle consumers and entries-read: the real servers do not propagate every change of those to their own replicas either.</summary>
     private static IEnumerable<string> Stream(RawConnection connection, string key)
     {
         yield return $"last id {Field(connection.Ask("XINFO", "STREAM", key), "last-generated-id")}";

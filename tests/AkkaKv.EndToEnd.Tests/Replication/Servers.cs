@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>Ours or Redis: something with a RESP port on loopback.</summary>
+/// <summary>An AkkaKv or Redis server with a RESP port on loopback.</summary>
 internal interface IServer
 {
     int Port { get; }
@@ -12,14 +12,14 @@ internal interface IServer
 /// <summary>Helpers for replication tests that work with both AkkaKv and Redis.</summary>
 internal static class Servers
 {
-    /// <summary>One request on a connection of its own.</summary>
+    /// <summary>Sends one request on a new connection.</summary>
     public static async Task<string> CallAsync(this IServer server, params string[] request) =>
         (await RespConnection.OnceAsync(server.Port, request)).Text;
 
-    /// <summary>A field of INFO.</summary>
+    /// <summary>Reads one field of the server's INFO.</summary>
     public static Task<string?> InfoAsync(this IServer server, string section, string field) => RespConnection.InfoAsync(server.Port, section, field);
 
-    /// <summary>Makes it the replica of a server, or of whatever leads to one on that port, and waits until the link is up.</summary>
+    /// <summary>Makes a server the replica of the master or proxy on the given port, and waits until the link is up.</summary>
     public static async Task FollowAsync(this IServer replica, int masterPort)
     {
         Assert.StartsWith("OK", await replica.CallAsync("REPLICAOF", "127.0.0.1", $"{masterPort}"));
@@ -64,7 +64,7 @@ internal static class Servers
         return content;
     }
 
-    /// <summary>Writes of many kinds, the same for the same seed; returns when all are answered.</summary>
+    /// <summary>Sends writes of many kinds, the same for the same seed, and waits for all replies.</summary>
     public static async Task WriteAsync(this IServer master, int seed, int count)
     {
         var random = new Random(seed);

@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.Replication;
 /// <summary>A master is stopped while a replica lags (<c>shutdown-timeout</c>). No acknowledged write may be lost when the replica replaces it.</summary>
 public sealed class StopWithReplicasTests
 {
-    /// <summary>Together they exceed the socket buffers between two processes.</summary>
+    /// <summary>The number of writes; together they exceed the socket buffers between two processes.</summary>
     private const int Writes = 40;
 
     private static readonly string Value = new('x', 1024 * 1024);
@@ -15,7 +15,7 @@ public sealed class StopWithReplicasTests
     [InlineData("SHUTDOWN")]
     public async Task It_ends_when_the_replica_has_everything(string how)
     {
-        // Longer than a test waits: it ends because the replica has confirmed everything.
+        // The shutdown timeout is longer than the test waits, so the master must exit because the replica has acknowledged everything.
         using DataNode master = await DataNode.StartAsync("akkakv.parameters.shutdown-timeout=1000");
         using DataNode replica = await DataNode.StartReplicaAsync(master.Port);
         using RespConnection client = await LeaveBehindAsync(master, replica);

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Scripting;
 
-/// <summary>A system for which there is no library of Lua.</summary>
+/// <summary>A node on a system without the native Lua library.</summary>
 public sealed class MissingLuaTests
 {
     [Fact]

@@ -125,7 +125,7 @@ public sealed class NotesScenarioTests
             (await RespConnection.OnceAsync(group.OurPorts[0], "sentinel", "failover", "mymaster")).Text == "OK");
         Assert.Equal(servers.Ports[2], await group.AgreedMasterAsync(servers.MasterPort));
 
-        // The clients of a node that gets another master are disconnected, as by Redis Sentinel; this one may come at that moment.
+        // A node that gets another master disconnects its clients, as Redis Sentinel does. This request may arrive at that moment, so retry it.
         await Eventually.TrueAsync("the priority is set back", async () =>
             (await RespConnection.OnceAsync(excluded, "config", "set", "slave-priority", "100")).Text == "OK");
     }

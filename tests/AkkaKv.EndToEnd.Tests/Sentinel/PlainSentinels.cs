@@ -14,10 +14,10 @@ internal sealed class PlainSentinels : IDisposable
     private readonly int _ours;
     private readonly string[] _settings;
 
-    /// <summary>Starts them.</summary>
-    /// <param name="masterPort">The master.</param>
-    /// <param name="ours">How many of ours.</param>
-    /// <param name="redis">How many redis-sentinels.</param>
+    /// <summary>Starts the sentinel processes.</summary>
+    /// <param name="masterPort">The port of the monitored master.</param>
+    /// <param name="ours">The number of AkkaKv sentinels.</param>
+    /// <param name="redis">The number of redis-sentinel processes.</param>
     /// <param name="settings">Further settings for our sentinels, below <c>akkakv.sentinel</c>.</param>
     public PlainSentinels(int masterPort, int ours, int redis, params string[] settings)
     {
@@ -31,7 +31,7 @@ internal sealed class PlainSentinels : IDisposable
 
     public IReadOnlyList<int> Ports { get; }
 
-    /// <summary>Starts one, or starts it again with what it has learned.</summary>
+    /// <summary>Starts the sentinel on this port, or restarts it with its saved state.</summary>
     public void Start(int port)
     {
         if (_processes.Remove(port, out var former))
@@ -44,7 +44,7 @@ internal sealed class PlainSentinels : IDisposable
 
     public void Kill(int port) => _processes[port].Kill();
 
-    /// <summary>Waits until each knows all others and the replicas, and finds that they could replace the master.</summary>
+    /// <summary>Waits until each sentinel knows all other sentinels and the replicas, and reports that a failover is possible.</summary>
     public async Task MetAsync(int replicas)
     {
         foreach (var port in Ports)

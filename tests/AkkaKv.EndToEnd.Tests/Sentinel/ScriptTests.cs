@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>Users' scripts as processes: what they are given, and what is seen of them while they run.</summary>
+/// <summary>Sentinel notification and reconfiguration scripts as real processes: their arguments, and their reported state while they run.</summary>
 public sealed class ScriptTests : IDisposable
 {
     private readonly TestDirectory _directory = new();
@@ -54,7 +54,7 @@ public sealed class ScriptTests : IDisposable
         await using var group = await SentinelGroup.StartAsync(
             servers.MasterPort, replicas: 0, ours: 1, redis: 0, quorum: 1, masterSettings: $"notification-script = \"{script}\"");
         var port = group.OurPorts[0];
-        // The one that heard of +monitor.
+        // The running script is the one that was started for the +monitor event.
         var running = await PendingAsync(port, "running");
         Assert.Equal(script, running["argv"][0].Text);
         Assert.Equal("+monitor", running["argv"][1].Text);

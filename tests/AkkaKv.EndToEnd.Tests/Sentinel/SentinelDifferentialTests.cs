@@ -119,7 +119,7 @@ public sealed class SentinelDifferentialTests
 
     private static List<(string Name, string Value)> Fields(RespValue map) => [.. map.Items.Chunk(2).Select(pair => (pair[0].Text, pair[1].Text))];
 
-    /// <summary>Kinds and lengths without what is in them.</summary>
+    /// <summary>Describes a reply by its RESP types and lengths, without the content.</summary>
     private static string Shape(RespValue value) =>
         value.Kind is RespKind.Array or RespKind.Map or RespKind.Set ? $"{value.Kind}[{string.Join(' ', value.Items.Select(Shape))}]" : $"{value.Kind}";
 

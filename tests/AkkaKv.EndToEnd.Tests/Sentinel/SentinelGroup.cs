@@ -46,17 +46,17 @@ internal sealed class SentinelGroup : IAsyncDisposable
     /// <summary>The ports of the redis-sentinels.</summary>
     public IReadOnlyList<int> RedisPorts { get; }
 
-    /// <summary>The ports of all.</summary>
+    /// <summary>The ports of all sentinels of both kinds.</summary>
     public IEnumerable<int> Ports => OurPorts.Concat(RedisPorts);
 
-    /// <summary>Starts them; they have met each other, and know the replicas, when this returns.</summary>
-    /// <param name="masterPort">The master, which answers already.</param>
-    /// <param name="replicas">How many replicas it has.</param>
-    /// <param name="ours">How many of our sentinels.</param>
-    /// <param name="redis">How many redis-sentinels.</param>
+    /// <summary>Starts the sentinels, and waits until they know each other and the replicas.</summary>
+    /// <param name="masterPort">The port of the master, which must already be running.</param>
+    /// <param name="replicas">The number of replicas that the master has.</param>
+    /// <param name="ours">The number of AkkaKv sentinels.</param>
+    /// <param name="redis">The number of redis-sentinel processes.</param>
     /// <param name="quorum">How many sentinels must see the master down.</param>
-    /// <param name="masterSettings">HOCON below the watched master.</param>
-    /// <param name="password">The password that all require of clients and of each other; empty for none.</param>
+    /// <param name="masterSettings">Extra HOCON settings for the monitored master.</param>
+    /// <param name="password">The password that all sentinels require of clients and of each other; empty for none.</param>
     public static async Task<SentinelGroup> StartAsync(
         int masterPort, int replicas, int ours, int redis, int quorum = 2, string masterSettings = "", string password = "")
     {
@@ -89,11 +89,11 @@ internal sealed class SentinelGroup : IAsyncDisposable
         }
     }
 
-    /// <summary>Where a sentinel sends clients.</summary>
+    /// <summary>The master port that a sentinel reports to clients.</summary>
     public static async Task<int> MasterPortAsync(int sentinelPort) => int.Parse(
         (await RespConnection.OnceAsync(sentinelPort, "SENTINEL", "get-master-addr-by-name", "mymaster"))[1].Text, CultureInfo.InvariantCulture);
 
-    /// <summary>The line of INFO sentinel.</summary>
+    /// <summary>The master's summary line in a sentinel's INFO.</summary>
     public static async Task<string?> SummaryAsync(int sentinelPort, string password = "")
     {
         using var connection = await RespConnection.OpenAsync(sentinelPort);
@@ -106,10 +106,10 @@ internal sealed class SentinelGroup : IAsyncDisposable
             .FirstOrDefault(line => line.StartsWith("master0:", StringComparison.Ordinal));
     }
 
-    /// <summary>Waits until all name the same master, another one than <paramref name="old"/>, and returns its port.</summary>
+    /// <summary>Waits until all sentinels of the group name the same master, other than <paramref name="old"/>, and returns its port.</summary>
     public Task<int> AgreedMasterAsync(int old) => AgreedMasterAsync(Ports, old);
 
-    /// <summary>The same of any sentinels.</summary>
+    /// <summary>Waits until the given sentinels name the same master, other than <paramref name="old"/>, and returns its port.</summary>
     public static async Task<int> AgreedMasterAsync(IEnumerable<int> sentinels, int old)
     {
         var agreed = 0;
@@ -127,13 +127,10 @@ internal sealed class SentinelGroup : IAsyncDisposable
         return agreed;
     }
 
-    /// <summary>
-    /// Waits until all name the same master, another one than <paramref name="old"/>, and the other servers follow it; returns its port. On a busy machine the
-    /// first new master may have been missed as well, and replaced.
-    /// </summary>
+    /// <summary>Waits until all sentinels name the same new master and the other servers follow it; returns its port. On a busy machine the first new master may itself have been considered down and replaced.</summary>
     public Task<int> SettledAsync(IReadOnlyCollection<int> servers, int old) => SettledAsync(Ports, servers, old);
 
-    /// <summary>The same of any sentinels.</summary>
+    /// <summary>Waits until the given sentinels name the same new master and the other servers follow it; returns its port.</summary>
     public static async Task<int> SettledAsync(IEnumerable<int> sentinels, IReadOnlyCollection<int> servers, int old)
     {
         var master = 0;

@@ -89,11 +89,11 @@ internal sealed class SentinelTrio : IAsyncDisposable
 
     public TestProcess Server(int port) => _servers[port];
 
-    /// <summary>Where a sentinel sends clients.</summary>
+    /// <summary>The master port that a sentinel reports to clients.</summary>
     public static async Task<int> MasterPortAsync(int sentinelPort) =>
         int.Parse((await RespConnection.OnceAsync(sentinelPort, "SENTINEL", "get-master-addr-by-name", "mymaster"))[1].Text);
 
-    /// <summary>The line of INFO sentinel.</summary>
+    /// <summary>The master's summary line in a sentinel's INFO.</summary>
     public async Task<string?> SummaryAsync(int sentinelPort) => await RespConnection.InfoAsync(sentinelPort, "sentinel", "master0");
 
     public async ValueTask DisposeAsync()

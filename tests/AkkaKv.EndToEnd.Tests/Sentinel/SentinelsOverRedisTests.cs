@@ -28,7 +28,7 @@ public sealed class SentinelsOverRedisTests
 
         Assert.Equal("master", (await RespConnection.OnceAsync(newMaster, "ROLE"))[0].Text);
         Assert.Equal("v", (await RespConnection.OnceAsync(newMaster, "GET", "k")).Text);
-        // Two of them agree and act; the third one may hear of the new master before it has missed the old one.
+        // Two sentinels agree and fail over; the third may hear of the new master before it has marked the old one as down.
         var missed = 0;
         foreach (var listener in listeners)
         {

@@ -22,10 +22,10 @@ internal sealed class WatchedServers : IDisposable
 
     public int MasterPort => Ports[0];
 
-    /// <summary>Starts them and waits until the replicas' links are up.</summary>
-    /// <param name="areOurs">Ours, or redis-server.</param>
-    /// <param name="count">How many, the master included.</param>
-    /// <param name="settings">For ours as for --set, for redis-server its own arguments.</param>
+    /// <summary>Starts a master and its replicas, and waits until the replicas' links are up.</summary>
+    /// <param name="areOurs">True for AkkaKv nodes, false for redis-server.</param>
+    /// <param name="count">The number of servers, including the master.</param>
+    /// <param name="settings">Extra settings: for AkkaKv as for --set, for redis-server its own arguments.</param>
     public static async Task<WatchedServers> StartAsync(bool areOurs, int count = 3, params string[] settings)
     {
         var servers = new WatchedServers(areOurs, count, settings);
@@ -50,7 +50,7 @@ internal sealed class WatchedServers : IDisposable
         }
     }
 
-    /// <summary>Three of ours that demand a password of clients and of each other.</summary>
+    /// <summary>Starts three AkkaKv nodes that require a password of clients and of each other.</summary>
     public static async Task<WatchedServers> StartWithPasswordAsync(string password)
     {
         var servers = new WatchedServers(areOurs: true, 3, [$"akkakv.gateway.password={password}", $"akkakv.replication.master-password={password}"]);

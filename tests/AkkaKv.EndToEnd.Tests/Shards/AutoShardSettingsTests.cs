@@ -154,7 +154,7 @@ public sealed class AutoShardSettingsTests : IDisposable
 
         foreach (int number in (int[])[1, 2, 3])
         {
-            // It also overlooks a node that is listed as failed or disconnected, as the newcomer is while it starts again in its shard.
+            // redis-cli also overlooks a node that is listed as failed or disconnected, as the new node is while it restarts in its shard.
             await Eventually.TrueAsync("the newcomer at every node", async () =>
                 (await RespConnection.OnceAsync(_basePort + Data + number, "CLUSTER", "NODES")).Text.Split('\n')
                     .Any(line => line.StartsWith(id, StringComparison.Ordinal) && line.Split(' ') is [_, _, "slave", .., "connected"]), Patience);
@@ -170,7 +170,7 @@ public sealed class AutoShardSettingsTests : IDisposable
 
     private const int KeySlotCount = 16384;
 
-    /// <summary>Sentinels and router.</summary>
+    /// <summary>Starts the sentinels and the router.</summary>
     private void StartOthers()
     {
         for (int number = 1; number <= 3; number++)
@@ -230,7 +230,7 @@ public sealed class AutoShardSettingsTests : IDisposable
                 .Sum(range => int.Parse(range[^1], CultureInfo.InvariantCulture) - int.Parse(range[0], CultureInfo.InvariantCulture) + 1));
     }
 
-    /// <summary>Counts on through the router, whatever happens behind it.</summary>
+    /// <summary>A client that keeps incrementing counters through the router, whatever happens to the data nodes.</summary>
     private sealed class CountingClient : IDisposable
     {
         private const int KeyCount = 500;
@@ -254,7 +254,7 @@ public sealed class AutoShardSettingsTests : IDisposable
 
         public async Task AssertNothingLostAsync()
         {
-            // On a busy machine a short test is over before that.
+            // Wait until every key has been incremented once; on a busy machine a short test may end sooner.
             await Eventually.TrueAsync("a count of every key", () => Task.FromResult(_counting.IsCompleted || Volatile.Read(ref _counted[^1]) > 0), Patience);
             await _end.CancelAsync();
             await _counting;
@@ -278,7 +278,7 @@ public sealed class AutoShardSettingsTests : IDisposable
                 RespValue answer = await _connection.CallAsync("INCR", $"count:{at}");
                 if (answer.IsError)
                 {
-                    // The master that just died may have executed it. Finding out may also take several attempts.
+                    // The master that just died may have executed the increment. Finding out may also take several attempts.
                     while (answer.IsError)
                     {
                         Assert.StartsWith("UNKNOWNOUTCOME", answer.Text, StringComparison.Ordinal);

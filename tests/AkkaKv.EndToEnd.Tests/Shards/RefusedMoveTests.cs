@@ -7,7 +7,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Moves that cannot succeed, or not yet. Each test leaves the slots where it found them.</summary>
+/// <summary>Slot moves that cannot succeed, or not yet. Each test leaves the slots where it found them.</summary>
 [Collection(SharedShards.Collection)]
 public sealed class RefusedMoveTests(SharedShards shared) : IAsyncLifetime
 {
@@ -48,7 +48,7 @@ public sealed class RefusedMoveTests(SharedShards shared) : IAsyncLifetime
     {
         long used = long.Parse((await RespConnection.InfoAsync(_target, "memory", "used_memory"))!, CultureInfo.InvariantCulture);
 
-        // Larger than the whole limit: the target may still be freeing what an earlier test left there.
+        // Make the value larger than the target's whole memory limit, because the target may still be freeing an earlier test's data.
         await RespConnection.OnceAsync(_source, "SETRANGE", Key, $"{used + 2_000_000}", "x");
         await OkAsync(_target, "CONFIG", "SET", "maxmemory", $"{used + 1_000_000}");
         try

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>What an operator can tell a node of a shard: to follow a node of another one, by a mistake, and to take its master's role.</summary>
+/// <summary>Operator commands that change a shard node's role: following a node of another shard by mistake, and taking over from its master.</summary>
 [Collection(SharedShards.Collection)]
 public sealed class RoleChangeCommandsTests(SharedShards shared)
 {
@@ -28,7 +28,7 @@ public sealed class RoleChangeCommandsTests(SharedShards shared)
             await RespConnection.InfoAsync(replica, "replication", "master_port") == $"{master}"
                 && await RespConnection.InfoAsync(replica, "replication", "master_link_status") == "up");
 
-        // It goes on with what it had.
+        // The node keeps its data, and needs no full resynchronisation.
         Assert.Equal(syncs, await RespConnection.InfoAsync(master, "stats", "sync_full"));
     }
 

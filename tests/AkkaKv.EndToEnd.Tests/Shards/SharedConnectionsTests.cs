@@ -3,11 +3,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Clients of the router whose plain requests travel together do not notice each other.</summary>
+/// <summary>Router clients that share a connection to a master do not affect each other.</summary>
 [Collection(SharedShards.Collection)]
 public sealed class SharedConnectionsTests(SharedShards shared)
 {
-    /// <summary>More than a client has to send before it shares connections.</summary>
+    /// <summary>A request count above the threshold at which the router moves a client to a shared connection.</summary>
     private const int Requests = 150;
 
     [Fact]

@@ -7,15 +7,14 @@ namespace AkkaKv.EndToEnd.Tests.Shards;
 /// <summary>Three masters with a replica each, for the tests of clients, one after another.</summary>
 public sealed class SharedShards : IAsyncLifetime, ISharedServer
 {
-    /// <summary>The collection of these tests.</summary>
+    /// <summary>The name of the xunit collection that shares the sharded cluster.</summary>
     public const string Collection = "clients of shards";
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of shards.</summary>
     public const int Count = 3;
 
     private LocalCluster? _cluster;
 
-    /// <summary>The topology.</summary>
     public LocalCluster Cluster => _cluster ?? throw new InvalidOperationException("not started");
 
     /// <inheritdoc/>
@@ -45,7 +44,7 @@ public sealed class SharedShards : IAsyncLifetime, ISharedServer
         await Eventually.TrueAsync("the old master as a replica", async () => await RespConnection.InfoAsync(old, "replication", "master_link_status") == "up");
     }
 
-    /// <summary>Moves slots from the master of one node id to that of another, and waits until they are there.</summary>
+    /// <summary>Moves slots between two masters, given by node id, and waits until the target owns them.</summary>
     public async Task MoveSlotsAsync(string from, int first, int last, string to)
     {
         int port = SeedPorts.First();

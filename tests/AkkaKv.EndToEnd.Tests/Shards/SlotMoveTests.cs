@@ -29,7 +29,7 @@ public sealed class SlotMoveTests(SharedShards shared)
         List<(int First, int Last, string Id)> owned = await OwnedAsync();
         for (int round = 0; round < 2; round++)
         {
-            // Every range to the next shard.
+            // Move every slot range to the next shard.
             string[] ids = [.. owned.Select(range => range.Id).Distinct()];
             foreach ((int first, int last, string id) in owned)
             {

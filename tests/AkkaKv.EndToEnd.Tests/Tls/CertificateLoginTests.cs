@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Tls;
 
-/// <summary><c>tls-auth-clients-user</c>.</summary>
+/// <summary>Login by client certificate, with <c>tls-auth-clients-user</c>.</summary>
 public sealed class CertificateLoginTests : IDisposable
 {
     private const string NoLogin = "NOAUTH Authentication required.";

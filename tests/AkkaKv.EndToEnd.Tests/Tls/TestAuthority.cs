@@ -6,13 +6,13 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Tls;
 
-/// <summary>An authority of its own with certificates for tests, as PEM files in a temporary directory.</summary>
+/// <summary>A private certificate authority that issues test certificates, as PEM files in a temporary directory.</summary>
 public sealed class TestAuthority : IDisposable
 {
     private readonly TestDirectory _directory = new();
     private readonly X509Certificate2 _authority;
 
-    /// <param name="parent">Makes it an intermediate authority, which expires in five days.</param>
+    /// <param name="parent">If given, this is an intermediate authority under that parent, and expires in five days.</param>
     public TestAuthority(TestAuthority? parent = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -32,10 +32,10 @@ public sealed class TestAuthority : IDisposable
     /// <summary>A certificate for 127.0.0.1 and localhost, for servers and clients.</summary>
     public (string CertFile, string KeyFile) Node { get; }
 
-    /// <summary>The directory of the files.</summary>
+    /// <summary>The directory of the certificate and key files.</summary>
     public string Folder => _directory.FullName;
 
-    /// <summary>Settings of a node with a TLS port by these certificates.</summary>
+    /// <summary>The settings for a node with a TLS port that uses this authority's certificates.</summary>
     public string[] Settings(int tlsPort, params string[] more) =>
     [
         $"akkakv.gateway.tls-port={tlsPort}", $"akkakv.tls.cert-file={Node.CertFile}", $"akkakv.tls.key-file={Node.KeyFile}",
@@ -46,11 +46,11 @@ public sealed class TestAuthority : IDisposable
     public string[] RedisCli => ["--tls", "--cacert", CaFile, "--cert", Node.CertFile, "--key", Node.KeyFile];
 
     /// <summary>Issues a certificate; returns the files of the certificate and of the key.</summary>
-    /// <param name="name">Its name, also the files'.</param>
-    /// <param name="password">Encrypts the key; null: it is not encrypted.</param>
-    /// <param name="host">The host that it is for; null: 127.0.0.1 and localhost.</param>
-    /// <param name="daysLeft">Days until it expires; negative: it has expired.</param>
-    /// <param name="daysOld">Days since it became valid; negative: it is not valid yet.</param>
+    /// <param name="name">The certificate's subject name, which is also used for its files.</param>
+    /// <param name="password">The password that encrypts the private key; null for an unencrypted key.</param>
+    /// <param name="host">The host name in the certificate; null for 127.0.0.1 and localhost.</param>
+    /// <param name="daysLeft">Days until the certificate expires; negative if it has expired.</param>
+    /// <param name="daysOld">Days since the certificate became valid; negative if it is not valid yet.</param>
     public (string CertFile, string KeyFile) Issue(string name, string? password = null, int daysLeft = 10, string? host = null, int daysOld = 2)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -73,7 +73,7 @@ public sealed class TestAuthority : IDisposable
     }
 
     /// <summary>A client that trusts this authority only.</summary>
-    /// <param name="certificate">What it shows; null: nothing.</param>
+    /// <param name="certificate">The client certificate to present; null for none.</param>
     public SslClientAuthenticationOptions Client((string CertFile, string KeyFile)? certificate = null) => new()
     {
         TargetHost = "localhost",

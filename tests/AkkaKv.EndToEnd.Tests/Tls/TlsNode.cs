@@ -9,13 +9,13 @@ public sealed class TlsNode : IAsyncLifetime
 {
     private DataNode? _node;
 
-    /// <summary>The certificates.</summary>
+    /// <summary>The certificate authority that issued the node's certificate.</summary>
     public TestAuthority Authority { get; } = new();
 
     /// <summary>The node; tests inspect it through its plain port.</summary>
     public DataNode Node => _node ?? throw new InvalidOperationException("not started");
 
-    /// <summary>The TLS port.</summary>
+    /// <summary>The node's TLS port.</summary>
     public int Port { get; } = FreePorts.One();
 
     public async Task InitializeAsync() =>

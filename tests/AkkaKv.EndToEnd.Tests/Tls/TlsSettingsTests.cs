@@ -66,7 +66,7 @@ public sealed class TlsSettingsTests : IDisposable
         Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "tls-cert-file", fresh.CertFile)).Text);
         Assert.Equal("replaced", await SubjectAsync());
 
-        // The node does that by itself, whatever Valkey's interval says.
+        // The node reloads a renewed certificate by itself, whatever Valkey's reload interval setting says.
         var renewed = _authority.Issue("renewed");
         File.Copy(renewed.CertFile, fresh.CertFile, overwrite: true);
         File.Copy(renewed.KeyFile, fresh.KeyFile, overwrite: true);

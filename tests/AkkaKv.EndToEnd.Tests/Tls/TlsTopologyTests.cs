@@ -9,7 +9,7 @@ namespace AkkaKv.EndToEnd.Tests.Tls;
 /// <summary><c>akkakv local --tls</c>: a router, data nodes and sentinels that only speak TLS.</summary>
 public sealed class TlsTopologyTests
 {
-    /// <summary>Seven processes start, maybe on a busy machine.</summary>
+    /// <summary>The time limit for the topology, which starts seven processes, possibly on a busy machine.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
     [Fact]

@@ -4,8 +4,8 @@ namespace AkkaKv.Proof.Checkers;
 
 /// <summary>The result of checking the elements added to one list or set, each by one request.</summary>
 /// <param name="Acknowledged">How many additions were acknowledged.</param>
-/// <param name="LostAsAllowed">How many of them are missing and were acknowledged while the master was replaced.</param>
-/// <param name="Violations">The violations found.</param>
+/// <param name="LostAsAllowed">How many acknowledged additions are missing but excused, because they were acknowledged during a failover.</param>
+/// <param name="Violations">The violations that the check of additions found.</param>
 public sealed record AddsCheckResult(int Acknowledged, int LostAsAllowed, IReadOnlyList<Violation> Violations);
 
 /// <summary>
@@ -16,11 +16,11 @@ public static class AcknowledgedAdds
 {
     private const string Check = "acknowledged writes";
 
-    /// <summary>Checks one key.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="history">The operations on it; all but additions are passed over.</param>
+    /// <summary>Checks the additions to one list or set against its final content.</summary>
+    /// <param name="key">The key of the list or set.</param>
+    /// <param name="history">The operations on the key; all but additions are ignored.</param>
     /// <param name="content">What the key holds at the end.</param>
-    /// <param name="allowed">When acknowledged writes may be lost; empty if never, as with WAIT for all replicas.</param>
+    /// <param name="allowed">The failover windows in which acknowledged writes may be lost; empty if never, as with WAIT for all replicas.</param>
     public static AddsCheckResult Account(
         string key, IEnumerable<Operation> history, IReadOnlyCollection<string> content, IReadOnlyList<FailoverWindow> allowed)
     {

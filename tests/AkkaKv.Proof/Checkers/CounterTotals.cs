@@ -10,11 +10,11 @@ public static class CounterTotals
 {
     private const string Check = "counters";
 
-    /// <summary>Checks one counter.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="history">The operations on it; all but increments are passed over.</param>
-    /// <param name="final">Its value at the end; 0 if it does not exist.</param>
-    /// <param name="allowed">When acknowledged increments may be lost.</param>
+    /// <summary>Checks one counter's final value and replies against its increments.</summary>
+    /// <param name="key">The counter's key.</param>
+    /// <param name="history">The operations on the counter; all but increments are ignored.</param>
+    /// <param name="final">The counter's final value; 0 if it does not exist.</param>
+    /// <param name="allowed">The failover windows in which acknowledged increments may be lost.</param>
     public static IReadOnlyList<Violation> Violations(string key, IEnumerable<Operation> history, long final, IReadOnlyList<FailoverWindow> allowed)
     {
         var violations = new List<Violation>();

@@ -11,9 +11,9 @@ public static class DeletedKeys
     private const string Check = "deleted keys";
 
     /// <summary>Checks keys that are each written once, before their deletion.</summary>
-    /// <param name="history">The operations on them.</param>
-    /// <param name="left">Those of the keys that exist at the end.</param>
-    /// <param name="allowed">When acknowledged deletions may be lost.</param>
+    /// <param name="history">The recorded operations on the deleted keys.</param>
+    /// <param name="left">The checked keys that still exist at the end of the run.</param>
+    /// <param name="allowed">The failover windows in which acknowledged deletions may be lost.</param>
     public static IReadOnlyList<Violation> Violations(IEnumerable<Operation> history, IReadOnlySet<string> left, IReadOnlyList<FailoverWindow> allowed)
     {
         var violations = new List<Violation>();

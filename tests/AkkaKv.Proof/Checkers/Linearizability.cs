@@ -2,10 +2,10 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>The result of checking one key.</summary>
+/// <summary>The result of checking one key's history for linearizability.</summary>
 /// <param name="Stretches">How many stretches of history between failovers were checked.</param>
-/// <param name="Undecided">How many of them were abandoned at the search limit.</param>
-/// <param name="Violations">One for each stretch that no order explains.</param>
+/// <param name="Undecided">How many stretches of history were abandoned at the search limit.</param>
+/// <param name="Violations">One violation for each stretch of history that no sequential order explains.</param>
 public sealed record LinearizabilityResult(int Stretches, int Undecided, IReadOnlyList<Violation> Violations);
 
 /// <summary>
@@ -14,14 +14,14 @@ public sealed record LinearizabilityResult(int Stretches, int Undecided, IReadOn
 /// </summary>
 public static class Linearizability
 {
-    /// <summary>The bound of one search, in operations tried.</summary>
+    /// <summary>The most operations that one search for a sequential order may try.</summary>
     public const int StepsMax = 2_000_000;
 
-    /// <summary>Checks one key.</summary>
+    /// <summary>Checks one key's history for linearizability.</summary>
     /// <param name="key">The key, which did not exist at the beginning.</param>
-    /// <param name="history">The operations on it.</param>
-    /// <param name="disturbances">When the master was replaced, in their order; empty for fenced configurations and coordinated failovers.</param>
-    /// <param name="stepsMax">The bound of one search.</param>
+    /// <param name="history">The recorded operations on the key.</param>
+    /// <param name="disturbances">The failover windows in order; empty for fenced configurations and coordinated failovers.</param>
+    /// <param name="stepsMax">The most operations that one search for a sequential order may try.</param>
     public static LinearizabilityResult Examine(
         string key, IReadOnlyCollection<Operation> history, IReadOnlyList<FailoverWindow> disturbances, int stepsMax = StepsMax)
     {

@@ -5,13 +5,13 @@ namespace AkkaKv.Proof.Checkers;
 /// <summary>What a search for a sequential order found.</summary>
 public enum OrderSearch
 {
-    /// <summary>There is one.</summary>
+    /// <summary>A sequential order exists that explains every reply.</summary>
     Found,
 
-    /// <summary>There is none.</summary>
+    /// <summary>No sequential order explains every reply.</summary>
     Impossible,
 
-    /// <summary>The search was given up at its bound.</summary>
+    /// <summary>The search for a sequential order reached its step limit.</summary>
     Undecided,
 }
 
@@ -45,9 +45,9 @@ public sealed class LinearizableOrder
         }
     }
 
-    /// <summary>Searches.</summary>
+    /// <summary>Searches for a sequential order of the operations that explains every reply.</summary>
     /// <param name="operations">Acknowledged operations and those of unknown outcome.</param>
-    /// <param name="initial">What the key held before.</param>
+    /// <param name="initial">The key's state before the first operation.</param>
     /// <param name="stepsMax">How many operations are tried before the search is given up.</param>
     public static OrderSearch Search(IEnumerable<Operation> operations, RegisterState initial, int stepsMax) =>
         new LinearizableOrder(operations).Run(initial, stepsMax);

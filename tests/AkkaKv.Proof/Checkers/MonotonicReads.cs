@@ -9,9 +9,9 @@ namespace AkkaKv.Proof.Checkers;
 public static class MonotonicReads
 {
     /// <summary>Checks all connections that read the key.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="history">The operations on it, those of one connection in their order; all but acknowledged reads are passed over.</param>
-    /// <param name="allowed">When writes may be lost.</param>
+    /// <param name="key">The counter's key.</param>
+    /// <param name="history">The operations on the counter, in order for each connection; all but acknowledged reads are ignored.</param>
+    /// <param name="allowed">The failover windows in which writes may be lost.</param>
     public static IReadOnlyList<Violation> Violations(string key, IEnumerable<Operation> history, IReadOnlyList<FailoverWindow> allowed)
     {
         var violations = new List<Violation>();

@@ -9,11 +9,11 @@ public static class QueueElements
 {
     private const string Check = "queues";
 
-    /// <summary>Checks one queue.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="history">Pushes and pops.</param>
-    /// <param name="left">What it holds at the end.</param>
-    /// <param name="allowed">When acknowledged operations may be lost.</param>
+    /// <summary>Checks one queue's pushes and pops against its final content.</summary>
+    /// <param name="key">The queue's key.</param>
+    /// <param name="history">The recorded pushes and pops.</param>
+    /// <param name="left">The elements left in the queue at the end of the run.</param>
+    /// <param name="allowed">The failover windows in which acknowledged operations may be lost.</param>
     public static IReadOnlyList<Violation> Violations(
         string key, IEnumerable<Operation> history, IReadOnlyCollection<string> left, IReadOnlyList<FailoverWindow> allowed)
     {

@@ -5,13 +5,13 @@ namespace AkkaKv.Proof.Checkers;
 
 /// <summary>What a key holds according to a sequential model of a register and counter: a value, nothing, or something that is not known yet.</summary>
 /// <param name="IsKnown">False at the beginning of a stretch of history whose initial value was not observed.</param>
-/// <param name="Value">The value; null for none.</param>
+/// <param name="Value">The key's value; null if the key does not exist.</param>
 public readonly record struct RegisterState(bool IsKnown, string? Value)
 {
-    /// <summary>A key that does not exist.</summary>
+    /// <summary>The state of a key that does not exist.</summary>
     public static readonly RegisterState Absent = new(true, null);
 
-    /// <summary>A key of which nothing is known: the first answer tells.</summary>
+    /// <summary>The state of a key whose value is unknown until the first reply reveals it.</summary>
     public static readonly RegisterState Unseen = new(false, null);
 
     /// <summary>The state after the operation; null if its reply is impossible in this state.</summary>

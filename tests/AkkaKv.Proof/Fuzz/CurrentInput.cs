@@ -13,7 +13,7 @@ internal sealed class CurrentInput : IDisposable
     private readonly MemoryMappedViewAccessor _view;
     private long _number;
 
-    /// <summary>Makes the file.</summary>
+    /// <summary>Creates the file that holds the running fuzz input.</summary>
     public CurrentInput(string path)
     {
         _file = MemoryMappedFile.CreateFromFile(path, FileMode.Create, null, Capacity);

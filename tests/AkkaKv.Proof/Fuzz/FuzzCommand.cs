@@ -4,10 +4,10 @@ using AkkaKv.Proof.Fuzz.Coverage;
 
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary><c>fuzz</c>: everything that parses bytes from outside, for a given time, or one input again.</summary>
+/// <summary>The <c>fuzz</c> command: fuzzes all parsers of untrusted bytes for a given time, or reruns one input.</summary>
 internal static class FuzzCommand
 {
-    /// <summary>Describes the command.</summary>
+    /// <summary>Defines the <c>fuzz</c> command and its options.</summary>
     public static Command Create()
     {
         var command = new Command(
@@ -44,7 +44,7 @@ internal static class FuzzCommand
         return command;
     }
 
-    /// <summary>The process of one target, which <see cref="FuzzSupervisor"/> starts.</summary>
+    /// <summary>Defines the command that fuzzes a single target, which <see cref="FuzzSupervisor"/> starts in a child process.</summary>
     public static Command CreateOne()
     {
         var command = new Command("fuzz-one", "Fuzz one target in this process.") { Hidden = true };
@@ -60,7 +60,7 @@ internal static class FuzzCommand
 
         command.SetAction(parsed =>
         {
-            // Before anything that is instrumented runs.
+            // Attach the branch map before any instrumented code runs.
             BranchMap? map = BranchMap.Attach();
             using var announced = new CurrentInput(parsed.GetValue(current)!);
             using IFuzzTarget one = FuzzTargets.Make(parsed.GetValue(target)!);

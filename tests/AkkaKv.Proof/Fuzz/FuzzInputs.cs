@@ -12,13 +12,13 @@ internal sealed class FuzzInputs(IFuzzTarget target, int seed)
     private readonly List<byte[]> _kept = [];
     private int _next;
 
-    /// <summary>How many inputs did something new.</summary>
+    /// <summary>The number of fuzz inputs that were kept because they reached new branches.</summary>
     public int KeptCount => _kept.Count;
 
     /// <summary>Keeps an input that reached new branches, because its mutations may do so too.</summary>
     public void Keep(byte[] input) => _kept.Add(input);
 
-    /// <summary>The next input.</summary>
+    /// <summary>Returns the next fuzz input.</summary>
     public byte[] Next()
     {
         if (_next < _pool.Count && _next < PoolMax)

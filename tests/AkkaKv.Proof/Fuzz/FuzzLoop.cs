@@ -3,8 +3,8 @@ using AkkaKv.Proof.Fuzz.Coverage;
 namespace AkkaKv.Proof.Fuzz;
 
 /// <summary>A failure that one input caused.</summary>
-/// <param name="Input">The input, made as small as it could be made.</param>
-/// <param name="What">The exception, or how much memory it took.</param>
+/// <param name="Input">The failing input, shrunk as far as possible.</param>
+/// <param name="What">A description of the failure: the exception, or the amount of memory allocated.</param>
 internal sealed record FuzzFinding(byte[] Input, string What);
 
 /// <summary>Runs inputs through a target in this process. The supervising process detects hangs and crashes.</summary>
@@ -15,11 +15,11 @@ internal static class FuzzLoop
 
     private const int ShrinkTriesMax = 2_000;
 
-    /// <summary>Runs until there is a finding, or <paramref name="isOver"/> says so; the number of inputs that were run.</summary>
-    /// <param name="target">What is fuzzed.</param>
-    /// <param name="inputs">Where inputs come from.</param>
-    /// <param name="isOver">Asked before each input, with the number of those that were run.</param>
-    /// <param name="map">Which branches an input takes: those that take new ones are kept and changed further. Null: all are equal.</param>
+    /// <summary>Fuzzes a target until there is a finding or <paramref name="isOver"/> returns true. Returns the number of inputs run, and any finding.</summary>
+    /// <param name="target">The fuzz target that gets the inputs.</param>
+    /// <param name="inputs">The source of fuzz inputs.</param>
+    /// <param name="isOver">Called before each input with the number of inputs run so far; true ends the fuzzing.</param>
+    /// <param name="map">The branch coverage, by which inputs that reach new branches are kept for further mutation; null to fuzz without coverage.</param>
     /// <param name="announce">Gets each input before it is run, so that it is known if the process dies.</param>
     public static (long Count, FuzzFinding? Finding) Run(
         IFuzzTarget target, FuzzInputs inputs, Func<long, bool> isOver, BranchMap? map = null, Action<byte[]>? announce = null)
@@ -62,7 +62,7 @@ internal static class FuzzLoop
         return allocated > AllocatedMax ? $"{input.Length} bytes of input made it allocate {allocated / 1024 / 1024} MB" : null;
     }
 
-    /// <summary>Takes parts away for as long as the input still does the same.</summary>
+    /// <summary>Removes parts of a failing input for as long as it still fails in the same way.</summary>
     private static FuzzFinding Shrink(IFuzzTarget target, byte[] input, string what, Action<byte[]>? announce)
     {
         string kind = Kind(what);

@@ -1,10 +1,10 @@
 namespace AkkaKv.Proof.Fuzz;
 
 /// <summary>The options of <c>fuzz</c>.</summary>
-/// <param name="Targets">Names of the targets.</param>
-/// <param name="PerTarget">How long each is fuzzed.</param>
-/// <param name="Seed">Decides all inputs.</param>
-/// <param name="Folder">Where inputs with findings are written.</param>
+/// <param name="Targets">The names of the fuzz targets to run.</param>
+/// <param name="PerTarget">How long each target is fuzzed.</param>
+/// <param name="Seed">The random seed that determines all fuzz inputs.</param>
+/// <param name="Folder">The folder to which failing inputs are written.</param>
 internal sealed record FuzzOptions(IReadOnlyList<string> Targets, TimeSpan PerTarget, int Seed, string Folder)
 {
     /// <summary>Time limit for one input; generous, because the machine may be busy.</summary>

@@ -71,7 +71,7 @@ internal static class FuzzSupervisor
         return Process.Start(info) ?? throw new InvalidOperationException($"{info.FileName} did not start");
     }
 
-    /// <summary>Waits for its end; why it was killed, or null if it ended by itself.</summary>
+    /// <summary>Waits for a target's process to end. Returns why it was killed, or null if it exited by itself.</summary>
     private static async Task<string?> WatchAsync(Process process, string current, CancellationToken stop)
     {
         long seen = -1;

@@ -2,7 +2,7 @@ using AkkaKv.Proof.Fuzz.Targets;
 
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>All targets.</summary>
+/// <summary>The list of all fuzz targets.</summary>
 internal static class FuzzTargets
 {
     private static readonly (string Name, Func<IFuzzTarget> Make)[] All =
@@ -30,9 +30,9 @@ internal static class FuzzTargets
         (VectorFilterTarget.TargetName, () => new VectorFilterTarget()),
     ];
 
-    /// <summary>Their names.</summary>
+    /// <summary>The names of all fuzz targets.</summary>
     public static IEnumerable<string> Names => All.Select(target => target.Name);
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates the fuzz target with the given name.</summary>
     public static IFuzzTarget Make(string name) => All.First(target => target.Name == name).Make();
 }

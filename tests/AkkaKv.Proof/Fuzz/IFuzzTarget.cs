@@ -3,10 +3,10 @@ namespace AkkaKv.Proof.Fuzz;
 /// <summary>Code under fuzzing that parses untrusted bytes.</summary>
 internal interface IFuzzTarget : IDisposable
 {
-    /// <summary>Its name on the command line, and of its folder in the corpus.</summary>
+    /// <summary>The fuzz target's name on the command line, which is also that of its corpus folder.</summary>
     string Name { get; }
 
-    /// <summary>Tokens of its input language, which mutations insert.</summary>
+    /// <summary>Tokens of the target's input language, which mutations insert.</summary>
     IReadOnlyList<string> Words { get; }
 
     /// <summary>Generates a mostly well-formed input.</summary>

@@ -11,10 +11,10 @@ internal static class Mutator
         ["-1", "0", "1", "255", "256", "65535", "65536", "2147483647", "2147483648", "-2147483648", "4294967296", "9223372036854775807", "-9223372036854775808",
             "18446744073709551615", "1e308"];
 
-    /// <summary>A changed copy.</summary>
-    /// <param name="input">What to change.</param>
+    /// <summary>Returns a randomly mutated copy of a fuzz input.</summary>
+    /// <param name="input">The fuzz input to mutate.</param>
     /// <param name="other">Another input, from which parts may be taken.</param>
-    /// <param name="words">What may be put in.</param>
+    /// <param name="words">Tokens that a mutation may insert.</param>
     /// <param name="random">The source of randomness.</param>
     public static byte[] Mutate(byte[] input, byte[] other, IReadOnlyList<string> words, Random random)
     {

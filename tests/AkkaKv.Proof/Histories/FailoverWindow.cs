@@ -9,6 +9,6 @@ namespace AkkaKv.Proof.Histories;
 /// <param name="Why">A description of the master and the fault, for reports.</param>
 public sealed record FailoverWindow(long FromUs, long ToUs, string Why)
 {
-    /// <summary>True if any moment of [<paramref name="fromUs"/>, <paramref name="toUs"/>] lies within it.</summary>
+    /// <summary>Whether the interval [<paramref name="fromUs"/>, <paramref name="toUs"/>] overlaps the failover window.</summary>
     public bool Touches(long fromUs, long toUs) => fromUs <= ToUs && toUs >= FromUs;
 }

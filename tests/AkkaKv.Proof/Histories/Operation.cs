@@ -1,6 +1,6 @@
 namespace AkkaKv.Proof.Histories;
 
-/// <summary>What a client asked for.</summary>
+/// <summary>The kind of operation that a client requested.</summary>
 public enum OperationKind
 {
     /// <summary>RPUSH or SADD of a unique element.</summary>
@@ -22,25 +22,25 @@ public enum OperationKind
     Take,
 }
 
-/// <summary>How it ended, as far as the client can know.</summary>
+/// <summary>How an operation ended, as far as its client can know.</summary>
 public enum Outcome
 {
-    /// <summary>The server answered that it was done.</summary>
+    /// <summary>The server replied that the operation was executed.</summary>
     Acknowledged,
 
-    /// <summary>The server answered that it was not done (READONLY, TRYAGAIN, NOREPLICAS, LOADING, …).</summary>
+    /// <summary>The server replied that the operation was not executed (READONLY, TRYAGAIN, NOREPLICAS, LOADING, …).</summary>
     Refused,
 
-    /// <summary>No answer, a broken connection, or an error that leaves it open: done or not, now or later.</summary>
+    /// <summary>The operation may or may not be executed, now or later: there was no reply, the connection broke, or the error is ambiguous.</summary>
     Unknown,
 }
 
 /// <summary>One operation of one client, from the moment before it was sent to the moment after its answer was read.</summary>
-/// <param name="Connection">A number of the connection that carried it; a new connection has a new number.</param>
-/// <param name="Key">The key.</param>
-/// <param name="Kind">What was asked for.</param>
-/// <param name="Value">What was written or added; for a read and an increment what was answered; null for nothing.</param>
-/// <param name="InvokedUs">Microseconds of the run's clock before it was sent.</param>
-/// <param name="CompletedUs">Microseconds of the run's clock after its answer, or when the client gave up.</param>
-/// <param name="Outcome">How it ended.</param>
+/// <param name="Connection">The number of the connection that carried the operation; each new connection has a new number.</param>
+/// <param name="Key">The key that the operation read or wrote.</param>
+/// <param name="Kind">The kind of operation requested.</param>
+/// <param name="Value">The value written or added, or for a read or an increment the value returned; null for none.</param>
+/// <param name="InvokedUs">The time just before the request was sent, in microseconds of the run's clock.</param>
+/// <param name="CompletedUs">The time when the reply was read or the client gave up, in microseconds of the run's clock.</param>
+/// <param name="Outcome">Whether the operation was acknowledged, was refused, or has an unknown outcome.</param>
 public sealed record Operation(int Connection, string Key, OperationKind Kind, string? Value, long InvokedUs, long CompletedUs, Outcome Outcome);

@@ -21,7 +21,7 @@ internal static class MutantList
         ["end-to-end"] = "AkkaKv.EndToEnd.Tests",
     };
 
-    /// <summary>All of them.</summary>
+    /// <summary>Reads all mutants from the list files.</summary>
     public static IReadOnlyList<Mutant> Read() =>
     [
         .. Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Mutations"), "*.txt")
@@ -29,8 +29,8 @@ internal static class MutantList
             .SelectMany(file => Parse(File.ReadAllLines(file))),
     ];
 
-    /// <summary>Reads the lines of such a file.</summary>
-    /// <exception cref="InvalidDataException">A line is none of the above.</exception>
+    /// <summary>Parses the lines of one mutant list file.</summary>
+    /// <exception cref="InvalidDataException">A line of the mutant list has an unknown form.</exception>
     public static IReadOnlyList<Mutant> Parse(IReadOnlyList<string> lines)
     {
         var mutants = new List<Mutant>();

@@ -7,16 +7,16 @@ namespace AkkaKv.Proof.Mutations;
 /// Runs each mutant in random simulated clusters, whatever test is listed for it. This measures how well the simulator finds bugs for which no test has been
 /// written.
 /// </summary>
-/// <param name="from">The first seed.</param>
-/// <param name="worlds">Worlds for each mutant before it counts as not found.</param>
-/// <param name="output">Gets the table, a row at a time.</param>
+/// <param name="from">The seed of the first simulated cluster.</param>
+/// <param name="worlds">How many simulated clusters are tried before a mutant counts as undetected.</param>
+/// <param name="output">Receives the result table, one row at a time.</param>
 internal sealed partial class MutantSimulationRun(int from, int worlds, TextWriter output)
 {
     private const string Simulator = "AkkaKv.Simulation";
 
     private static readonly TimeSpan RunTimeMax = TimeSpan.FromHours(1);
 
-    /// <summary>False if one was not found.</summary>
+    /// <summary>Runs the simulations for each mutant. Returns false if any mutant was not detected.</summary>
     public async Task<bool> RunAsync(IReadOnlyList<Mutant> mutants)
     {
         using var sources = new SourceCopy();

@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 namespace AkkaKv.Proof.Mutations;
 
 /// <summary>Runs the tests that are listed for each mutant. One that they do not find is a hole in the checks.</summary>
-/// <param name="output">Gets the table, a row at a time.</param>
+/// <param name="output">Receives the result table, one row at a time.</param>
 internal sealed partial class MutantTestRun(TextWriter output)
 {
     private static readonly TimeSpan RunTimeMax = TimeSpan.FromMinutes(4);
 
-    /// <summary>False if one was not found.</summary>
+    /// <summary>Runs the listed tests for each mutant. Returns false if any mutant was not detected.</summary>
     public async Task<bool> RunAsync(IReadOnlyList<Mutant> mutants)
     {
         using var sources = new SourceCopy();

@@ -2,10 +2,10 @@ using System.CommandLine;
 
 namespace AkkaKv.Proof.Mutations;
 
-/// <summary><c>mutants</c>: makes known mistakes in a copy of the cores and shows what finds them.</summary>
+/// <summary>The <c>mutants</c> command: introduces known bugs into a copy of the sources, and shows which tests detect them.</summary>
 internal static class MutantsCommand
 {
-    /// <summary>Describes the command.</summary>
+    /// <summary>Defines the <c>mutants</c> command and its options.</summary>
     public static Command Create()
     {
         var command = new Command("mutants", "Make mistakes in a copy of the cores, one at a time, and show which check finds each; 0: all were found.");

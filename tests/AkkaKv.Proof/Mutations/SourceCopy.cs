@@ -43,14 +43,14 @@ internal sealed class SourceCopy : IDisposable
         throw new DirectoryNotFoundException("The sources are not there: this needs a build inside the repository.");
     }
 
-    /// <summary>The assembly of a test project, from the root.</summary>
+    /// <summary>The path of a test project's assembly, relative to the repository root.</summary>
     public static string AssemblyOf(string testProject) => $"tests/{testProject}/{Output}/{testProject}.dll";
 
     /// <summary>
     /// Puts a mutant into the output of a test project until the result is disposed. Only the changed projects are compiled, so a mutant must not change what
     /// other projects compile against.
     /// </summary>
-    /// <exception cref="InvalidDataException">It does not compile.</exception>
+    /// <exception cref="InvalidDataException">The mutated source does not compile.</exception>
     public async Task<IDisposable> BuildMutantAsync(Mutant mutant, string testProject)
     {
         if (_built.Add(testProject))
@@ -79,7 +79,7 @@ internal sealed class SourceCopy : IDisposable
         return originals;
     }
 
-    /// <summary>Runs a program in it and returns its exit code and what it wrote; -1 when it was ended because it took too long.</summary>
+    /// <summary>Runs a program in the source copy, and returns its exit code and output. The code is -1 if it was killed for taking too long.</summary>
     public async Task<(int ExitCode, string Output)> RunAsync(TimeSpan timeMax, string program, params string[] arguments)
     {
         var info = new ProcessStartInfo(program, arguments)

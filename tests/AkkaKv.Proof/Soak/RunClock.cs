@@ -7,9 +7,9 @@ internal sealed class RunClock
 {
     private readonly long _start = Stopwatch.GetTimestamp();
 
-    /// <summary>Microseconds since the start.</summary>
+    /// <summary>Microseconds since the start of the run.</summary>
     public long NowUs => (long)Stopwatch.GetElapsedTime(_start).TotalMicroseconds;
 
-    /// <summary>A time of this clock for people: minutes, seconds, milliseconds.</summary>
+    /// <summary>Formats a time of the run's clock as minutes, seconds and milliseconds.</summary>
     public static string Show(long us) => TimeSpan.FromMicroseconds(us).ToString(@"mm\:ss\.fff");
 }

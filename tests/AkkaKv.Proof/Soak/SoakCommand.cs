@@ -6,10 +6,9 @@ namespace AkkaKv.Proof.Soak;
 /// <summary><c>soak</c>: the local topology under load with random faults; the exit code is the verdict.</summary>
 internal static class SoakCommand
 {
-    /// <summary>The command's name.</summary>
     public const string Name = "soak";
 
-    /// <summary>Describes the command.</summary>
+    /// <summary>Defines the <c>soak</c> command and its options.</summary>
     public static Command Create()
     {
         var command = new Command(Name,

@@ -2,7 +2,7 @@ namespace AkkaKv.Proof.Soak;
 
 /// <summary>The options of <c>soak</c>.</summary>
 /// <param name="Duration">How long faults and load go on.</param>
-/// <param name="Seed">Decides which faults come, to whom, and when, and what the clients do.</param>
+/// <param name="Seed">The random seed that determines the faults, their victims and times, and the clients' operations.</param>
 /// <param name="Replicas">Number of replicas.</param>
 /// <param name="Sentinels">Number of sentinels.</param>
 /// <param name="Links">
@@ -12,7 +12,7 @@ namespace AkkaKv.Proof.Soak;
 /// <param name="PaceMs">Mean time between two operations of one client, in milliseconds.</param>
 /// <param name="GapMaxMs">The longest time without any acknowledged write through the router that still passes, in milliseconds.</param>
 /// <param name="Report">The Markdown file to write; empty: standard output only.</param>
-/// <param name="Keep">Where state and logs stay; empty: a temporary directory that is removed if the run passes.</param>
+/// <param name="Keep">The directory in which state and logs are kept; empty for a temporary one that is removed if the run passes.</param>
 internal sealed record SoakOptions(
     TimeSpan Duration, int Seed, int Replicas, int Sentinels, bool Links, IReadOnlyList<string> Faults, int PaceMs, int GapMaxMs, string Report, string Keep)
 {

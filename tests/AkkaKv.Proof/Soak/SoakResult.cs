@@ -19,6 +19,6 @@ internal sealed record SoakResult(
     IReadOnlyList<Violation> Violations,
     IReadOnlyList<(long AtUs, string Text)> Timeline)
 {
-    /// <summary>The verdict.</summary>
+    /// <summary>Whether the soak run found no violation.</summary>
     public bool Passed => Violations.Count == 0;
 }

@@ -12,7 +12,7 @@ internal static class SoakRun
 {
     private const int GapsShown = 10;
 
-    /// <summary>Runs it, writes the report, and says whether it passed.</summary>
+    /// <summary>Runs the soak test, writes the report, and returns whether it passed.</summary>
     public static async Task<bool> ExecuteAsync(SoakOptions options, TextWriter output, CancellationToken stop)
     {
         bool isTemporary = options.Keep.Length == 0;

@@ -6,7 +6,7 @@ internal sealed class Timeline(RunClock clock, TextWriter? echo)
     private readonly Lock _gate = new();
     private readonly List<(long AtUs, string Text)> _entries = [];
 
-    /// <summary>Notes something that happens now.</summary>
+    /// <summary>Adds an entry to the timeline at the current time.</summary>
     public void Note(string text)
     {
         lock (_gate)
@@ -17,7 +17,7 @@ internal sealed class Timeline(RunClock clock, TextWriter? echo)
         }
     }
 
-    /// <summary>Everything so far, in its order.</summary>
+    /// <summary>All timeline entries so far, oldest first.</summary>
     public IReadOnlyList<(long AtUs, string Text)> Entries()
     {
         lock (_gate)

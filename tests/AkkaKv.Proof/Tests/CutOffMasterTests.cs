@@ -38,7 +38,7 @@ public sealed class CutOffMasterTests
             await UntilAsync("writes on both sides", () => Task.FromResult(beside.Acknowledged.Length > 50 && across.Acknowledged.Length > 50));
 
             topology.Isolate(old);
-            // The clients on its side do not come by way of a proxy.
+            // Clients on the isolated master's side connect to it directly, not through a proxy.
             topology.Links.InjectFault(LinkRules.Anybody, old.Name, new LinkState(IsHeld: true, 0));
             topology.Links.InjectFault(old.Name, LinkRules.Anybody, new LinkState(IsHeld: true, 0));
             long cutAt = Stopwatch.GetTimestamp();
@@ -97,7 +97,7 @@ public sealed class CutOffMasterTests
             }
             catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
             {
-                // It does not serve yet.
+                // The server is not serving yet.
             }
             Assert.True(Stopwatch.GetElapsedTime(started) < Patience, $"{what}: not within {Patience.TotalSeconds} s");
             await Task.Delay(20);
@@ -115,7 +115,7 @@ public sealed class CutOffMasterTests
         private readonly Lock _gate = new();
         private readonly List<Write> _acknowledged = [];
 
-        /// <summary>What was acknowledged so far, oldest first.</summary>
+        /// <summary>The writes acknowledged so far, oldest first.</summary>
         public Write[] Acknowledged
         {
             get

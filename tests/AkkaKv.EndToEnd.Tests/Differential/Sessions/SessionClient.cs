@@ -1,9 +1,9 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>A difference between the router and the single server.</summary>
-/// <param name="Kind">Stays the same when the session is shortened.</param>
+/// <param name="Kind">The category of the difference, which stays the same when the session is shortened.</param>
 /// <param name="Text">The description for the failure message.</param>
-/// <param name="IsDocumented">Whether docs/compatibility.md allows it. The session ends all the same, because the data may differ from here on.</param>
+/// <param name="IsDocumented">Whether docs/compatibility.md allows the difference. The session still ends, because the data may differ from then on.</param>
 internal sealed record SessionDifference(string Kind, string Text, bool IsDocumented = false);
 
 /// <summary>One client with its two connections: it notes what the single server sends, and expects the same from the router.</summary>
@@ -31,7 +31,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
 
     /// <summary>Reads from the single server, and returns the first reply.</summary>
     /// <param name="request">The request of this client that is being answered, if any.</param>
-    /// <param name="treatment">How the router treats that request.</param>
+    /// <param name="treatment">How the router treats the request being answered.</param>
     public Frame? ReadSingle(Request? request = null, RequestTreatment treatment = RequestTreatment.Compared)
     {
         Frame? first = null;

@@ -20,10 +20,10 @@ internal sealed unsafe class BranchMap
     {
     }
 
-    /// <summary>Branches seen so far.</summary>
+    /// <summary>The number of distinct branches that fuzz inputs have taken so far.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Begins to watch; null if the assemblies are as they were built.</summary>
+    /// <summary>Starts recording branch coverage; null if the assemblies are not instrumented.</summary>
     public static BranchMap? Attach()
     {
         if (!Array.Exists(typeof(RequestParser).Assembly.GetReferencedAssemblies(), name => name.Name == "SharpFuzz.Common"))
@@ -36,7 +36,7 @@ internal sealed unsafe class BranchMap
         return map;
     }
 
-    /// <summary>An input begins.</summary>
+    /// <summary>Resets the branch counters before a new input is run.</summary>
     public void Clear() => new Span<byte>(_taken, Size).Clear();
 
     /// <summary>Whether the input took a branch that none did before, or one more often.</summary>

@@ -28,7 +28,7 @@ internal sealed class InstrumentedCopy : IDisposable
             Options.Value);
     }
 
-    /// <summary>Where a file of this program is in the copy.</summary>
+    /// <summary>The path that a file of this program has in the instrumented copy.</summary>
     public string PathOf(string file) => Path.Combine(_directory.FullName, Path.GetFileName(file));
 
     /// <inheritdoc/>

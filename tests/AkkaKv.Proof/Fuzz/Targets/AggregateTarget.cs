@@ -13,10 +13,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// The clauses of FT.AGGREGATE, one argument in a line: refused, or answered alike by the index and from its part. Behind a zero byte, pairs of a step and a
-/// byte change the records of that part, whose merge must then fail or give a whole reply.
-/// </summary>
+/// <summary>Fuzzes the clauses of FT.AGGREGATE, one argument per line. A request is refused, or gets the same answer from the index and from merging its partial result. After a zero byte, pairs of a step and a byte corrupt that partial result, whose merge must then fail or give a complete reply.</summary>
 internal sealed class AggregateTarget : IFuzzTarget
 {
     public const string TargetName = "aggregate";
@@ -116,7 +113,7 @@ internal sealed class AggregateTarget : IFuzzTarget
 
     private static IEnumerable<WorkStep> Lazily(Func<IEnumerable<WorkStep>> start) => new[] { start }.SelectMany(steps => steps());
 
-    /// <summary>Null if the request is refused.</summary>
+    /// <summary>Runs an aggregation and returns its reply; null if the request is refused.</summary>
     private static byte[]? ReplyOf(Func<QueryScope, IEnumerable<WorkStep>> start)
     {
         var output = new OutputBuffer();

@@ -107,7 +107,7 @@ internal sealed class AofTarget : IFuzzTarget
         }
         catch (AofFormatException)
         {
-            // Most inputs are no manifests.
+            // Most fuzz inputs are not valid AOF manifests.
         }
     }
 

@@ -5,9 +5,7 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// The manifest of an archive, behind a right checksum. It is refused, or it names only files in the archive and can be written and read again.
-/// </summary>
+/// <summary>Fuzzes the manifest of a backup archive, with a correct checksum. It is refused, or names only files in the archive and survives a round trip.</summary>
 internal sealed class ArchiveTarget : IFuzzTarget
 {
     public const string TargetName = "archive";

@@ -4,9 +4,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// Payloads of RESTORE: refused without a trace, or a value that can be used, dumped and restored to the same, and that gives all its memory back.
-/// </summary>
+/// <summary>Fuzzes RESTORE payloads. Each is refused without side effects, or gives a value that can be used, survives DUMP and RESTORE, and frees all its memory.</summary>
 internal sealed class DumpTarget : IFuzzTarget
 {
     public const string TargetName = "dump";

@@ -16,7 +16,7 @@ internal sealed class FilterTarget : IFuzzTarget
 {
     public const string TargetName = "filter";
 
-    // A server's maxmemory plays this part.
+    // The size limit of a filter, which in a real server is enforced by maxmemory.
     private const long BytesMax = 64 * 1024;
     private const int Items = 40;
     private const int PayloadLengthMin = 10;

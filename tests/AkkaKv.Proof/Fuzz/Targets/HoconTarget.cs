@@ -42,7 +42,7 @@ internal sealed class HoconTarget : IFuzzTarget
         }
         catch (Exception e) when (e is HoconException or FormatException)
         {
-            // Refused.
+            // The parser refused the input, which is allowed.
         }
     }
 

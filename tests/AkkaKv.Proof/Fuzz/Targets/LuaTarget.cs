@@ -4,10 +4,7 @@ using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// Scripts at the sandbox's edge: they end or are ended, take no more memory than they may, crash nothing, and leave the globals of the next script as they
-/// were.
-/// </summary>
+/// <summary>Fuzzes the Lua sandbox. Each script must finish or be stopped, stay within its memory limit, crash nothing, and leave the next script's globals unchanged.</summary>
 internal sealed class LuaTarget : IFuzzTarget, IScriptHost
 {
     public const string TargetName = "lua";
@@ -151,7 +148,7 @@ internal sealed class LuaTarget : IFuzzTarget, IScriptHost
 
     private string? Value(string script) => Execute(Encoding.Latin1.GetBytes(script));
 
-    /// <summary>Runs a script; its reply, or null if it has none because it is no script or ended with an error.</summary>
+    /// <summary>Runs a Lua script and returns its reply; null if it does not compile or ends with an error.</summary>
     private string? Execute(byte[] script)
     {
         _ticks = 0;

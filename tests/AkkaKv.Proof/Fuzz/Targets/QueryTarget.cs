@@ -7,9 +7,7 @@ using AkkaKv.Search.Text;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// A query of FT.SEARCH, in both dialects: refused, or a tree that keeps the promises on which matching relies. It is also split and stemmed as a text.
-/// </summary>
+/// <summary>Fuzzes FT.SEARCH queries in both dialects. Each is refused, or parses to a tree with the invariants that matching relies on. It is also tokenised and stemmed as text.</summary>
 internal sealed class QueryTarget : IFuzzTarget
 {
     public const string TargetName = "query";

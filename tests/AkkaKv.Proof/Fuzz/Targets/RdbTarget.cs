@@ -55,7 +55,7 @@ internal sealed class RdbTarget : IFuzzTarget
     {
     }
 
-    /// <summary>The digest of what was loaded, null if it was refused; and the store written again.</summary>
+    /// <summary>Loads an RDB and returns the data's digest, or null if it is refused. Also writes the loaded data out as a new RDB.</summary>
     private static string? Load(byte[] input, int split, out byte[]? again)
     {
         again = null;

@@ -95,7 +95,7 @@ internal sealed class RemotingTarget : IFuzzTarget
         }
         catch (Exception e) when (e is SerializationException or ArgumentException or IOException or InvalidDataException or FormatException)
         {
-            // Refused.
+            // The deserializer refused the message, which is allowed.
         }
     }
 
@@ -113,7 +113,7 @@ internal sealed class RemotingTarget : IFuzzTarget
             socket.Shutdown(SocketShutdown.Send);
             while (socket.Receive(ignored) > 0)
             {
-                // Its challenge, or why it refuses.
+                // Discard the node's handshake challenge or refusal.
             }
         }
         catch (SocketException e) when (e.SocketErrorCode is SocketError.ConnectionReset or SocketError.Shutdown or SocketError.ConnectionAborted)

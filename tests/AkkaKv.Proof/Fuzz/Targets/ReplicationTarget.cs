@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>What a master sends to a replica. However the bytes arrive, the same effects come out, and the link always has a next step.</summary>
+/// <summary>Fuzzes the bytes that a master sends to a replica. However they are split, they must have the same effects, and the link must never get stuck.</summary>
 internal sealed class ReplicationTarget : IFuzzTarget
 {
     public const string TargetName = "replication";

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Requests of clients. However the bytes arrive, the same requests and the same error come out.</summary>
+/// <summary>Fuzzes the RESP request parser. However the bytes are split, the same requests and the same error must come out.</summary>
 internal sealed class RequestTarget : IFuzzTarget
 {
     public const string TargetName = "resp";

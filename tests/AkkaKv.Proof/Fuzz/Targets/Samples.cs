@@ -19,7 +19,7 @@ internal static class Samples
     private static readonly RdbPreamble Preamble = new(
         RdbPreamble.CompatibleVersion, 1_700_000_000, 1_000_000, new RdbReplicationPosition(0, new string('a', 40), 420));
 
-    /// <summary>Values of every type; which ones decides <paramref name="random"/>.</summary>
+    /// <summary>Creates a store with random values of every type.</summary>
     public static Store Store(Random random)
     {
         var store = new Store(16, hashSeed: 0x5EED);
@@ -75,7 +75,7 @@ internal static class Samples
         stream.Groups.SetPending(group, consumer, new StreamId(1000, 0), FarAway, 2);
     }
 
-    /// <summary>The store as an RDB file.</summary>
+    /// <summary>Serialises the store as an RDB file.</summary>
     public static byte[] Rdb(Store store)
     {
         var output = new ArrayBufferWriter<byte>();
@@ -83,7 +83,7 @@ internal static class Samples
         var dump = new StoreDump(snapshot, output, Preamble);
         while (!dump.Continue(1 << 20))
         {
-            // One slice after another.
+            // Write the RDB slice by slice until it is complete.
         }
         return output.WrittenSpan.ToArray();
     }

@@ -5,9 +5,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// The arguments of FT.CREATE and, behind a line feed, of FT.ALTER, with spaces between them: refused, or written and read again without a change.
-/// </summary>
+/// <summary>Fuzzes the space-separated arguments of FT.CREATE and, after a line feed, of FT.ALTER. A schema is refused, or survives a round trip unchanged.</summary>
 internal sealed class SchemaTarget : IFuzzTarget
 {
     public const string TargetName = "schema";

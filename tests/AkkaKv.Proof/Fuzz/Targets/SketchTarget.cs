@@ -6,10 +6,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// Payloads of count-min sketches, top-k lists and t-digests: refused without a trace, or a value that can be read and changed, and that a copy
-/// restored from its dump follows byte for byte.
-/// </summary>
+/// <summary>Fuzzes RESTORE payloads of count-min sketches, top-k lists and t-digests. Each is refused without side effects, or gives a usable value that stays byte-identical to a restored copy under the same changes.</summary>
 internal sealed class SketchTarget : IFuzzTarget
 {
     public const string TargetName = "sketch";

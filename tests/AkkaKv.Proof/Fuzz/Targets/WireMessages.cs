@@ -40,10 +40,10 @@ internal static class WireMessages
         (7001, "members-reached/1"), (7001, "slot-map-asked/1"), (7001, "slot-map-recalled/1"), (7001, "settings-told/1"), (Hyperion, ""),
     ];
 
-    /// <summary>Starts the system; it listens on a free port of loopback and joins nobody.</summary>
+    /// <summary>Starts an actor system that listens on a free loopback port and joins no cluster.</summary>
     public static ActorSystem Start() => ActorSystem.Create("fuzz", ConfigurationFactory.ParseString(Settings).WithFallback(ActorSystemConfiguration.Defaults));
 
-    /// <summary>Messages of ours, as they go over the wire.</summary>
+    /// <summary>Random examples of the messages that AkkaKv nodes send each other, with their manifests.</summary>
     public static IEnumerable<(object Message, string Manifest)> Examples(Random random)
     {
         string text = new((char)random.Next(32, 500), random.Next(0, 50));

@@ -3,6 +3,6 @@ namespace AkkaKv.Proof.Soak.Faults;
 /// <summary>A temporary injected fault.</summary>
 /// <param name="Description">The fault and its victim.</param>
 /// <param name="Begin">Injects the fault.</param>
-/// <param name="Hold">How long it lasts.</param>
-/// <param name="Heal">Ends it.</param>
+/// <param name="Hold">How long the fault lasts.</param>
+/// <param name="Heal">Ends the fault.</param>
 internal sealed record Fault(string Description, Func<Task> Begin, TimeSpan Hold, Func<Task> Heal);

@@ -12,8 +12,8 @@ namespace AkkaKv.Proof.Soak.Faults;
 /// <summary>Draws faults. Half of those that hit one process hit the master.</summary>
 /// <param name="topology">The processes that faults can hit.</param>
 /// <param name="random">The source of all random choices.</param>
-/// <param name="chosen">Names to draw from; empty for all that the topology allows.</param>
-/// <param name="hasQuorum">Data nodes keep what they have in their append-only files, so that most of them can be killed at once.</param>
+/// <param name="chosen">The names of the faults to draw from; empty for all that the topology allows.</param>
+/// <param name="hasQuorum">Whether the data nodes form a quorum and have append-only files, so that a majority of them can be killed at once.</param>
 internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnlyList<string> chosen, bool hasQuorum)
 {
     /// <summary>The names of all faults.</summary>
@@ -29,7 +29,7 @@ internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnly
         ("repl-ping-replica-period", ["1", "10"]),
     ];
 
-    /// <summary>The next fault.</summary>
+    /// <summary>Draws the next random fault.</summary>
     /// <param name="master">The process that is master now.</param>
     public Fault Draw(NodeProcess master)
     {
@@ -82,7 +82,7 @@ internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnly
             () => topology.KillAsync(victim), away, () => Do(() => topology.Start(victim)));
     }
 
-    /// <summary>Most of the data nodes, or all, at the same moment.</summary>
+    /// <summary>A fault that kills a majority of the data nodes, or all of them, at the same moment.</summary>
     private Fault KillData()
     {
         NodeProcess[] nodes = [.. topology.DataNodes];

@@ -17,10 +17,10 @@ internal sealed class FaultRunner(ProofTopology topology, FaultMenu menu, Topolo
     /// <summary>The violations found: a topology that did not recover, or a process that exited by itself.</summary>
     public IReadOnlyList<Violation> Violations => _violations;
 
-    /// <summary>How many faults there were.</summary>
+    /// <summary>The number of faults injected so far.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Runs; the last fault is over and the topology at rest when it returns.</summary>
+    /// <summary>Injects faults for the given duration. On return the last fault is healed and the topology is stable.</summary>
     public async Task RunAsync(TimeSpan duration, CancellationToken stop)
     {
         await RestAsync("after its start");

@@ -15,10 +15,10 @@ internal sealed class LinkConnection(LinkRules rules, Socket near, Socket far, i
     /// <summary>The process that opened the connection, looked up lazily.</summary>
     private string Source => _source ??= rules.Owner(sourcePort, _openedAt);
 
-    /// <summary>True if these two are its ends.</summary>
+    /// <summary>Whether the connection runs between the two named processes, in either direction.</summary>
     public bool IsBetween(string one, string other) => (target == other && Source == one) || (target == one && Source == other);
 
-    /// <summary>Carries bytes until both sides have ended or it is broken.</summary>
+    /// <summary>Forwards bytes until both sides have closed or the connection is broken.</summary>
     public async Task RunAsync()
     {
         rules.Add(this);
@@ -70,7 +70,7 @@ internal sealed class LinkConnection(LinkRules rules, Socket near, Socket far, i
         }
     }
 
-    /// <summary>Waits until the link lets pass what is sent in this direction.</summary>
+    /// <summary>Waits until the link's faults allow traffic in the given direction.</summary>
     private async Task PassAsync(bool isOutward)
     {
         if (_isBroken || !rules.HasAnyFault)
@@ -105,7 +105,7 @@ internal sealed class LinkConnection(LinkRules rules, Socket near, Socket far, i
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // It is closed already.
+            // The socket is already closed.
         }
     }
 }

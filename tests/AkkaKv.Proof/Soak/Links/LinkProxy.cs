@@ -10,10 +10,10 @@ internal sealed class LinkProxy(LinkRules rules, string target, int port, int ta
 {
     private Socket? _listener;
 
-    /// <summary>The process behind it.</summary>
+    /// <summary>The name of the process behind the proxy.</summary>
     public string Target => target;
 
-    /// <summary>Accepts connections.</summary>
+    /// <summary>Starts accepting connections on the proxy's port.</summary>
     public void Open()
     {
         if (_listener is not null)

@@ -31,7 +31,7 @@ internal sealed class LinkRules(SocketOwners owners)
     /// <summary>Heals all links, and delivers the held bytes.</summary>
     public void HealAll() => _states.Clear();
 
-    /// <summary>Breaks all connections between the two.</summary>
+    /// <summary>Breaks all connections between two processes.</summary>
     public void Break(string one, string other)
     {
         foreach (LinkConnection connection in _connections.Keys.Where(connection => connection.IsBetween(one, other)))

@@ -22,7 +22,7 @@ internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
     private long _lookedAt = long.MinValue;
 
     /// <summary>The name of the process that has the socket with this local port.</summary>
-    /// <param name="port">The port, which others may have had before.</param>
+    /// <param name="port">The socket's local port, which other processes may have used earlier.</param>
     /// <param name="sinceTimestamp">A timestamp at which the process already had the port.</param>
     public string Find(int port, long sinceTimestamp)
     {
@@ -77,7 +77,7 @@ internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // It has just ended.
+            // The process has just exited.
         }
         return inodes;
     }

@@ -13,14 +13,14 @@ namespace AkkaKv.Proof.Soak.Reporting;
 /// <param name="Collections">Elements of lists and sets, by key.</param>
 /// <param name="Counters">Values of counters, by key.</param>
 /// <param name="Registers">Values of registers, by key.</param>
-/// <param name="NotDeleted">Those of the keys to be deleted that exist.</param>
+/// <param name="NotDeleted">The keys of the delete workload that still exist.</param>
 internal sealed record FinalState(
     IReadOnlyDictionary<string, string[]> Collections, IReadOnlyDictionary<string, long> Counters, IReadOnlyDictionary<string, string> Registers,
     IReadOnlySet<string> NotDeleted)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    /// <summary>Reads it from one node, without the proxies between.</summary>
+    /// <summary>Reads the final state directly from one node, bypassing the proxies.</summary>
     public static async Task<FinalState> ReadAsync(NodeProcess node)
     {
         using var deadline = new CancellationTokenSource(Patience);
@@ -70,7 +70,7 @@ internal sealed record FinalState(
             : $"{NotDeleted.Count} keys are left here and {other.NotDeleted.Count} there";
     }
 
-    /// <summary>Compares nodes that must be equal.</summary>
+    /// <summary>Compares each node's final state with the master's, and returns a violation for each difference.</summary>
     public static IEnumerable<Violation> Differences(IReadOnlyDictionary<string, FinalState> states, string master)
     {
         foreach ((string name, FinalState state) in states)

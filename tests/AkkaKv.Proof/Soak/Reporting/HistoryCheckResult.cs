@@ -6,17 +6,17 @@ namespace AkkaKv.Proof.Soak.Reporting;
 
 /// <summary>The results of the history checks.</summary>
 /// <param name="Acknowledged">Additions to lists and sets that were acknowledged.</param>
-/// <param name="Lost">Those of them that were lost while the master was replaced.</param>
+/// <param name="Lost">The number of acknowledged additions that were lost during a failover.</param>
 /// <param name="Safe">Additions that all replicas had when they were acknowledged; none of them may be lost.</param>
 /// <param name="Stretches">Stretches of history between failovers whose linearizability was checked.</param>
-/// <param name="Undecided">Those that were given up.</param>
-/// <param name="Violations">The violations found.</param>
+/// <param name="Undecided">The number of stretches whose linearizability check was abandoned at the search limit.</param>
+/// <param name="Violations">The violations that the history checks found.</param>
 internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, int Stretches, int Undecided, IReadOnlyList<Violation> Violations)
 {
     /// <summary>Checks everything that the clients of a run saw.</summary>
-    /// <param name="operations">Their operations.</param>
+    /// <param name="operations">The operations that the clients recorded.</param>
     /// <param name="final">What the master holds at the end.</param>
-    /// <param name="replaced">When the master was replaced.</param>
+    /// <param name="replaced">The failover windows, in which the master was replaced.</param>
     public static HistoryCheckResult Of(IReadOnlyList<Operation> operations, FinalState final, IReadOnlyList<FailoverWindow> replaced)
     {
         ILookup<string, Operation> byKey = operations.ToLookup(operation => operation.Key);

@@ -9,7 +9,7 @@ internal static class HtmlReport
     private const string Style =
         "body{font:14px sans-serif;max-width:70em;margin:2em auto}table{border-collapse:collapse}td,th{border:1px solid #bbb;padding:2px 8px;text-align:left}";
 
-    /// <summary>Turns a report into a page.</summary>
+    /// <summary>Converts a Markdown soak report into an HTML page.</summary>
     public static string Of(string markdown)
     {
         var html = new StringBuilder($"<!doctype html><meta charset=\"utf-8\"><title>AkkaKv soak</title><style>{Style}</style>\n");

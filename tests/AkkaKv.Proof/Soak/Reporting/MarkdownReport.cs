@@ -9,7 +9,7 @@ internal static class MarkdownReport
 {
     private const int ViolationsShown = 100;
 
-    /// <summary>The whole report.</summary>
+    /// <summary>Formats the whole soak report as Markdown.</summary>
     public static string Write(SoakOptions options, SoakResult result)
     {
         var text = new StringBuilder(Summary(options, result));
@@ -30,7 +30,7 @@ internal static class MarkdownReport
         return text.ToString();
     }
 
-    /// <summary>The verdict and the figures.</summary>
+    /// <summary>Formats the soak run's verdict and main figures.</summary>
     public static string Summary(SoakOptions options, SoakResult result)
     {
         var text = new StringBuilder();

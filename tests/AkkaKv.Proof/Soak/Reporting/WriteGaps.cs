@@ -3,8 +3,8 @@ using AkkaKv.Proof.Soak.Watching;
 namespace AkkaKv.Proof.Soak.Reporting;
 
 /// <summary>A time without any acknowledged write.</summary>
-/// <param name="FromUs">The last acknowledgement before it.</param>
-/// <param name="ToUs">The first one after it, or the end of the load.</param>
+/// <param name="FromUs">The time of the last acknowledged write before the gap, in microseconds.</param>
+/// <param name="ToUs">The time of the first acknowledged write after the gap, or the end of the load, in microseconds.</param>
 /// <param name="StoodStillUs">For how much of the gap the whole machine was stalled.</param>
 internal readonly record struct WriteGap(long FromUs, long ToUs, long StoodStillUs = 0)
 {
@@ -15,11 +15,11 @@ internal readonly record struct WriteGap(long FromUs, long ToUs, long StoodStill
 /// <summary>Finds the periods without any acknowledged write.</summary>
 internal static class WriteGaps
 {
-    /// <summary>The longest gaps, the longest first.</summary>
+    /// <summary>Finds the longest gaps between acknowledged writes, longest first.</summary>
     /// <param name="acknowledged">When writes were acknowledged.</param>
-    /// <param name="endUs">The end of the load: nothing acknowledged before it is a gap too.</param>
-    /// <param name="standstills">When the whole machine stood still.</param>
-    /// <param name="count">How many are wanted.</param>
+    /// <param name="endUs">The time at which the load ended. The period from the last acknowledged write until then counts as a gap too.</param>
+    /// <param name="standstills">The periods in which the whole machine was stalled.</param>
+    /// <param name="count">The number of gaps to return.</param>
     public static IReadOnlyList<WriteGap> Longest(IEnumerable<long> acknowledged, long endUs, IReadOnlyList<MachineStall> standstills, int count)
     {
         long[] times = [.. acknowledged.Order(), endUs];

@@ -6,10 +6,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Proof.Soak.Scaling;
 
 /// <summary>Increments many keys in different slots that no other client uses, so every reply is predictable.</summary>
-/// <param name="name">Goes into the names of its keys.</param>
+/// <param name="name">A name that is part of all the workload's keys, to keep them apart from other clients' keys.</param>
 internal sealed class OwnCountersWorkload(string name) : IWorkload
 {
-    /// <summary>The promise that it checks.</summary>
+    /// <summary>The guarantee that the workload checks, as worded in the report.</summary>
     public const string CountersGoOn = "a counter goes on by one, wherever its slot is";
 
     private const int KeyCount = 300;

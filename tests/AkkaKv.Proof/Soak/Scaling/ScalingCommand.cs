@@ -5,10 +5,9 @@ namespace AkkaKv.Proof.Soak.Scaling;
 /// <summary><c>scaling</c>: a cluster that grows, shrinks and loses processes while clients work; the exit code is the verdict.</summary>
 internal static class ScalingCommand
 {
-    /// <summary>The command's name.</summary>
     public const string Name = "scaling";
 
-    /// <summary>Describes the command.</summary>
+    /// <summary>Defines the <c>scaling</c> command and its options.</summary>
     public static Command Create()
     {
         var command = new Command(Name,

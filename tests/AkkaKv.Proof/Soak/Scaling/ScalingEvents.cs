@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Soak.Scaling;
 /// <summary>Starts data nodes in threes and stops them again, as an operator does, and kills processes between.</summary>
 internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline, RunClock clock, Random random)
 {
-    /// <summary>With fewer there is no quorum while one is away.</summary>
+    /// <summary>The fewest data nodes per shard that still have a quorum while one is down.</summary>
     public const int Few = 3;
 
     private static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(120);

@@ -7,7 +7,7 @@ using AkkaKv.Proof.Soak.Workloads;
 
 namespace AkkaKv.Proof.Soak.Scaling;
 
-/// <summary>One run from the first start of a process to the verdict.</summary>
+/// <summary>One run of the scaling test, from starting the processes to the verdict.</summary>
 internal static class ScalingRun
 {
     private const int DataNodes = 7;
@@ -20,7 +20,7 @@ internal static class ScalingRun
 
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60);
 
-    /// <summary>Runs it, prints what happened and what was found, and says whether it passed.</summary>
+    /// <summary>Runs the scaling test, prints its events and violations, and returns whether it passed.</summary>
     public static async Task<bool> ExecuteAsync(TimeSpan duration, int seed, int paceMs, TextWriter output, CancellationToken stop)
     {
         string directory = Directory.CreateTempSubdirectory("akkakv-scaling-").FullName;

@@ -44,16 +44,14 @@ internal sealed class ScalingTopology : IDisposable
             Create(LocalRole.Replica, $"d{number - SentinelCount}", number, $"akkakv {{ roles = [data], gateway.port = {_basePort + number} }}"))];
     }
 
-    /// <summary>The sentinels.</summary>
     public IReadOnlyList<NodeProcess> Sentinels { get; }
 
-    /// <summary>The router.</summary>
     public NodeProcess Router { get; }
 
     /// <summary>All data nodes, running or not.</summary>
     public IReadOnlyList<NodeProcess> DataNodes { get; }
 
-    /// <summary>All processes.</summary>
+    /// <summary>All processes of the topology: sentinels, router and data nodes.</summary>
     public IEnumerable<NodeProcess> Nodes => [.. Sentinels, Router, .. DataNodes];
 
     /// <inheritdoc/>

@@ -12,7 +12,7 @@ internal sealed class DataDisk : IDisposable
 
     private DataDisk(string path) => _path = path;
 
-    /// <summary>Mounts one at a directory, which is made; null where this user may not.</summary>
+    /// <summary>Creates the directory and mounts an in-memory file system on it; null if this user may not mount one.</summary>
     public static DataDisk? TryMount(string path)
     {
         if (!OperatingSystem.IsLinux() || Environment.UserName != "root")
@@ -24,7 +24,7 @@ internal sealed class DataDisk : IDisposable
         return Run("mount", "-t", "tmpfs", "-o", $"size={SizeMb}m", "tmpfs", path) == 0 ? new DataDisk(path) : null;
     }
 
-    /// <summary>Takes all the room that is left.</summary>
+    /// <summary>Fills all free space of the file system with a ballast file.</summary>
     public void Fill()
     {
         using var file = new FileStream(Path.Combine(_path, Ballast), FileMode.Append, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
@@ -41,16 +41,16 @@ internal sealed class DataDisk : IDisposable
         }
     }
 
-    /// <summary>Gives it back.</summary>
+    /// <summary>Frees the disk space by deleting the ballast file.</summary>
     public void Free() => File.Delete(Path.Combine(_path, Ballast));
 
-    /// <summary>Ends the file system; its files stay in the directory.</summary>
+    /// <summary>Unmounts the file system, and keeps its files in the directory.</summary>
     public void Dispose()
     {
         Free();
         var kept = _path + ".kept";
         Run("cp", "-r", _path, kept);
-        // Lazily: a process that was killed may not be gone yet.
+        // Unmount lazily, because a killed process may still be using the file system.
         Run("umount", "-l", _path);
         Directory.Delete(_path);
         Directory.Move(kept, _path);

@@ -9,37 +9,36 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
     private Process? _process;
     private Task _logging = Task.CompletedTask;
 
-    /// <summary>What it is.</summary>
+    /// <summary>The process's planned name, role and address.</summary>
     public PlannedProcess Plan => plan;
 
-    /// <summary>Its name in the cluster.</summary>
+    /// <summary>The process's node name in the cluster.</summary>
     public string Name => plan.Name;
 
-    /// <summary>Its RESP port, without a proxy before it.</summary>
+    /// <summary>The process's own RESP port, which bypasses any proxy.</summary>
     public int Port => plan.Address.Port;
 
-    /// <summary>True if it keeps data.</summary>
+    /// <summary>Whether the process is a data node.</summary>
     public bool IsData => plan.Role is LocalRole.Master or LocalRole.Replica;
 
-    /// <summary>True if it is a sentinel.</summary>
     public bool IsSentinel => plan.Role == LocalRole.Sentinel;
 
-    /// <summary>The file system of its files, where it has one of its own.</summary>
+    /// <summary>The process's private file system; null if it has none.</summary>
     public DataDisk? Disk => disk;
 
-    /// <summary>Its time of day, where that can be changed.</summary>
+    /// <summary>The process's adjustable time of day; null if it cannot be changed.</summary>
     public FakeClock? Clock => clock;
 
-    /// <summary>Its process id; 0 while it is not running.</summary>
+    /// <summary>The operating system's process id; 0 while the process is not running.</summary>
     public int Id { get; private set; }
 
-    /// <summary>How often it was started.</summary>
+    /// <summary>How often the process has been started.</summary>
     public int Starts { get; private set; }
 
-    /// <summary>True while it is meant to run and does not.</summary>
+    /// <summary>Whether the process has exited although it should be running.</summary>
     public bool HasDied => Id != 0 && _process!.HasExited;
 
-    /// <summary>Starts it, or starts it again.</summary>
+    /// <summary>Starts or restarts the process.</summary>
     public void Start()
     {
         _process?.Dispose();
@@ -77,7 +76,7 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
         });
     }
 
-    /// <summary>kill -9, and waits until it is gone.</summary>
+    /// <summary>Kills the process with SIGKILL, and waits until it has exited.</summary>
     public async Task KillAsync()
     {
         if (Id == 0)
@@ -90,7 +89,7 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
         await _process.WaitForExitAsync();
     }
 
-    /// <summary>SIGTERM, and waits until it has ended; its exit code, or null if it does not end in time.</summary>
+    /// <summary>Stops the process with SIGTERM. Returns its exit code, or null if it does not exit in time.</summary>
     public async Task<int?> StopAsync(TimeSpan patience)
     {
         Signal("TERM");

@@ -44,7 +44,7 @@ internal sealed class ProofTopology : IDisposable
                     files.Add(Write($"{process.Name}.disk.conf", $"akkakv.data-dir = \"{disk}\"\n"));
                 }
 
-                // Only on request, because every clock read then costs a system call.
+                // Use a fake clock only if the clock fault was requested, because every clock read then costs a system call.
                 FakeClock? clock = FakeClock.IsPossible && options.Faults.Contains("clock")
                     ? new FakeClock(Path.Combine(directory, $"{process.Name}.clock"))
                     : null;
@@ -72,22 +72,19 @@ internal sealed class ProofTopology : IDisposable
         }
     }
 
-    /// <summary>All processes.</summary>
+    /// <summary>All processes of the topology: data nodes, sentinels and router.</summary>
     public IReadOnlyList<NodeProcess> Nodes { get; }
 
-    /// <summary>What the links between the processes do.</summary>
+    /// <summary>The fault state of the links between the processes.</summary>
     public LinkRules Links { get; }
 
     /// <summary>Offset from a process's own port to the port that clients connect to.</summary>
     public int ClientOffset { get; }
 
-    /// <summary>The data nodes.</summary>
     public IEnumerable<NodeProcess> DataNodes => Nodes.Where(node => node.IsData);
 
-    /// <summary>The sentinels.</summary>
     public IEnumerable<NodeProcess> Sentinels => Nodes.Where(node => node.IsSentinel);
 
-    /// <summary>The router.</summary>
     public NodeProcess Router => Nodes.First(node => node.Plan.Role == LocalRole.Router);
 
     /// <summary>The process that a client means with an announced port; null for none.</summary>

@@ -19,7 +19,7 @@ internal sealed class EventWatch(ProofTopology topology, RunClock clock, Timelin
     /// <summary>How often the master was switched.</summary>
     public int Switches => _switches;
 
-    /// <summary>Listens until it is stopped.</summary>
+    /// <summary>Records the sentinels' events until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         await using var log = new StreamWriter(file) { AutoFlush = true };

@@ -11,7 +11,7 @@ internal static class InfoFields
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(700);
 
-    /// <summary>The fields of INFO; null if it does not answer soon.</summary>
+    /// <summary>Reads a process's INFO fields; null if the process does not answer in time.</summary>
     public static async Task<IReadOnlyDictionary<string, string>?> AskAsync(int port)
     {
         using var deadline = new CancellationTokenSource(Patience);

@@ -23,7 +23,7 @@ internal sealed class MachineStallWatch : IDisposable
         _thread.Start();
     }
 
-    /// <summary>What was found until now, oldest first.</summary>
+    /// <summary>The machine stalls detected so far, oldest first.</summary>
     public IReadOnlyList<MachineStall> Found
     {
         get
@@ -63,6 +63,6 @@ internal sealed class MachineStallWatch : IDisposable
 /// <summary>A time in which the machine did nothing.</summary>
 internal readonly record struct MachineStall(long FromUs, long ToUs)
 {
-    /// <summary>Its overlap with a period, in microseconds.</summary>
+    /// <summary>The overlap of the stall with a period, in microseconds.</summary>
     public long Within(long fromUs, long toUs) => Math.Max(0, Math.Min(ToUs, toUs) - Math.Max(FromUs, fromUs));
 }

@@ -3,10 +3,10 @@ using AkkaKv.Proof.Histories;
 namespace AkkaKv.Proof.Soak.Watching;
 
 /// <summary>A master's term: a period in which it was seen as the only master, with all replicas caught up.</summary>
-/// <param name="Master">Its name.</param>
-/// <param name="History">The run of the process and the replication id that it wrote under.</param>
-/// <param name="FromUs">When it was first seen so.</param>
-/// <param name="ToUs">When it was last seen so.</param>
+/// <param name="Master">The name of the master's process.</param>
+/// <param name="History">The master's run id and the replication id that it wrote under.</param>
+/// <param name="FromUs">When the master was first seen stable in this term, in microseconds.</param>
+/// <param name="ToUs">When the master was last seen stable in this term, in microseconds.</param>
 internal sealed record ObservedTerm(string Master, string History, long FromUs, long ToUs);
 
 /// <summary>Groups samples into master terms. Acknowledged writes may be lost between two terms, but never within one.</summary>
@@ -20,7 +20,7 @@ internal sealed class ObservedTermLog(int nodes)
     private long _masterOffsetBefore = -1;
     private string _masterBefore = "";
 
-    /// <summary>All terms in order.</summary>
+    /// <summary>All observed master terms, oldest first.</summary>
     public IReadOnlyList<ObservedTerm> Terms => _reigns;
 
     /// <summary>Adds a sample; true if it is stable: there is one master, and every replica has reached the master's offset of the previous sample.</summary>
@@ -51,7 +51,7 @@ internal sealed class ObservedTermLog(int nodes)
         return true;
     }
 
-    /// <summary>The periods between terms.</summary>
+    /// <summary>The failover windows, which are the periods between master terms.</summary>
     public IReadOnlyList<FailoverWindow> Disturbances() =>
     [
         .. _reigns.Zip(_reigns.Skip(1), (one, next) => new FailoverWindow(one.ToUs - SlackUs, next.FromUs, $"{one.Master} replaced by {next.Master}")),

@@ -4,9 +4,9 @@ using AkkaKv.Proof.Soak.Topology;
 namespace AkkaKv.Proof.Soak.Watching;
 
 /// <summary>The resource use of one run of a process at one moment.</summary>
-/// <param name="AtUs">When it was looked at.</param>
-/// <param name="Name">The process.</param>
-/// <param name="Start">Which of its starts.</param>
+/// <param name="AtUs">When the sample was taken, in microseconds of the run's clock.</param>
+/// <param name="Name">The name of the sampled process.</param>
+/// <param name="Start">How often the process had been started when it was sampled.</param>
 /// <param name="ResidentKb">Resident memory in kilobytes.</param>
 /// <param name="Handles">Open file descriptors.</param>
 internal readonly record struct ResourceSample(long AtUs, string Name, int Start, long ResidentKb, int Handles);
@@ -18,10 +18,10 @@ internal sealed class ResourceWatch(ProofTopology topology, RunClock clock)
 
     private readonly List<ResourceSample> _samples = [];
 
-    /// <summary>All samples, once it has been stopped.</summary>
+    /// <summary>All resource samples; read them only after sampling has stopped.</summary>
     public IReadOnlyList<ResourceSample> Samples => _samples;
 
-    /// <summary>Watches until it is stopped.</summary>
+    /// <summary>Samples the processes' memory and handles until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -56,7 +56,7 @@ internal sealed class ResourceWatch(ProofTopology topology, RunClock clock)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // It has just ended.
+            // The process has just exited.
         }
     }
 }

@@ -47,7 +47,7 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
         }
     }
 
-    /// <summary>Watches until it is stopped.</summary>
+    /// <summary>Polls the data nodes until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)

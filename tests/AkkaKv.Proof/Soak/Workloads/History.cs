@@ -21,7 +21,7 @@ internal sealed class History(RunClock clock)
     /// <summary>The violations that clients observed.</summary>
     public IEnumerable<Violation> Violations => _violations;
 
-    /// <summary>How often each promise was checked and held.</summary>
+    /// <summary>How often each session guarantee was checked and held.</summary>
     public IReadOnlyDictionary<string, int> Kept => _kept;
 
     /// <summary>The run's clock.</summary>
@@ -59,16 +59,16 @@ internal sealed class History(RunClock clock)
         }
     }
 
-    /// <summary>Counts one error.</summary>
+    /// <summary>Counts one client error of the given kind.</summary>
     public void Count(string kind) => _errors.AddOrUpdate(kind, 1, (_, count) => count + 1);
 
     /// <summary>Records a violation.</summary>
     public void Violate(Violation violation) => _violations.Enqueue(violation);
 
-    /// <summary>Counts a promise that was kept.</summary>
+    /// <summary>Counts one successful check of a session guarantee.</summary>
     public void Keep(string promise) => _kept.AddOrUpdate(promise, 1, (_, count) => count + 1);
 
-    /// <summary>All operations so far.</summary>
+    /// <summary>All client operations recorded so far.</summary>
     public IReadOnlyList<Operation> Operations()
     {
         lock (_gate)

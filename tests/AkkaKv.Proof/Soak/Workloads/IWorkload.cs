@@ -1,8 +1,8 @@
 namespace AkkaKv.Proof.Soak.Workloads;
 
-/// <summary>What a client does.</summary>
+/// <summary>The sequence of operations that one soak client performs.</summary>
 internal interface IWorkload
 {
-    /// <summary>Does the next operation.</summary>
+    /// <summary>Performs the workload's next operation.</summary>
     Task StepAsync(WorkloadClient client, Random random);
 }

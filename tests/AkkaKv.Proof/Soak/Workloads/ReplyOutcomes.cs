@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Soak.Workloads;
 /// <summary>What a reply says about whether the request was executed.</summary>
 internal static class ReplyOutcomes
 {
-    /// <summary>Errors that say that nothing was done.</summary>
+    /// <summary>The error prefixes that mean that a request was not executed.</summary>
     private static readonly HashSet<string> Refusals =
         ["TRYAGAIN", "READONLY", "NOREPLICAS", "LOADING", "MASTERDOWN", "MISCONF", "OOM", "BUSY", "NOAUTH", "NOPERM", "WRONGTYPE"];
 
@@ -16,7 +16,7 @@ internal static class ReplyOutcomes
     /// <summary>The first word of an error; empty for all other replies.</summary>
     public static string ErrorKind(RespValue reply) => reply.IsError ? reply.Text.Split(' ')[0] : "";
 
-    /// <summary>The outcome of the request that was answered so.</summary>
+    /// <summary>Classifies a reply as acknowledged, refused, or of unknown outcome.</summary>
     public static Outcome OutcomeOf(RespValue reply) =>
         !reply.IsError ? Outcome.Acknowledged
         : Refusals.Contains(ErrorKind(reply)) && !reply.Text.StartsWith(Executed, StringComparison.Ordinal) ? Outcome.Refused

@@ -9,7 +9,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Proof.Soak.Workloads;
 
-/// <summary>Always the same port: the router, or one data node.</summary>
+/// <summary>A route that always leads to the same port: the router, or one data node.</summary>
 internal sealed class FixedRoute(string name, int port) : IRoute
 {
     /// <inheritdoc/>
@@ -45,7 +45,7 @@ internal sealed class SentinelRoute(ProofTopology topology) : IRoute
             }
             catch (Exception e) when (e is IOException or SocketException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
             {
-                // The next one may know.
+                // This sentinel did not answer; the next one may know the master.
             }
         }
         return null;

@@ -9,6 +9,6 @@ internal static class SessionGuarantees
     public const string ScriptsStay = "scripts stay with the connection that loaded them";
     public const string TransfersAreWhole = "a transfer is done whole or not at all";
 
-    /// <summary>All of them.</summary>
+    /// <summary>All session guarantees that a soak run checks.</summary>
     public static readonly IReadOnlyList<string> All = [ScansAreWhole, RightsStay, WaitersStay, ScriptsStay, TransfersAreWhole];
 }

@@ -8,9 +8,9 @@ namespace AkkaKv.Proof.Soak.Workloads;
 // Workloads that rely on session state. After a failover, either that state still holds or the connection is closed.
 
 /// <summary>Scans an unchanging collection in small steps, and keeps the cursor across failovers. No element may be missing at the end.</summary>
-/// <param name="scan">The command up to its cursor.</param>
-/// <param name="add">Adds one element.</param>
-/// <param name="replicas">How many must have the elements before the first scan.</param>
+/// <param name="scan">The scan command's arguments before the cursor.</param>
+/// <param name="add">Builds the request that adds one element to the scanned collection.</param>
+/// <param name="replicas">How many replicas must have the elements before the first scan.</param>
 internal sealed class ScanWorkload(string[] scan, Func<string, string[]> add, int replicas) : IWorkload
 {
     private const string Prefix = "scanned:";
@@ -100,7 +100,7 @@ internal sealed class WaitingWorkload(string queue) : IWorkload
         long from = Stopwatch.GetTimestamp();
         RespValue? reply = await client.AskAsync("BLPOP", queue, $"{Seconds}");
         double waited = Stopwatch.GetElapsedTime(from).TotalSeconds;
-        // Their clocks may differ a little.
+        // Allow a nil reply slightly early, because the clocks of client and server may differ a little.
         if (reply is { IsError: false })
         {
             client.Check(SessionGuarantees.WaitersStay, !reply.IsNull || waited > 0.9 * Seconds,

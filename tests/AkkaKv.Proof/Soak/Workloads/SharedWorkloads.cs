@@ -12,7 +12,7 @@ namespace AkkaKv.Proof.Soak.Workloads;
 /// <param name="counter">The key that counts the transfers.</param>
 internal sealed class TransferWorkload(string counter) : IWorkload
 {
-    /// <summary>What the names of its counters begin with. The braces put them into the slot of the accounts.</summary>
+    /// <summary>The key prefix of the transfer counters. Its hash tag puts them into the slot of the accounts.</summary>
     public const string Prefix = "{accounts}:transfers:";
 
     private const int Accounts = 5;
@@ -65,8 +65,8 @@ internal sealed class TransferWorkload(string counter) : IWorkload
 }
 
 /// <summary>Puts unique elements into a queue and takes them out again, its own and those of others.</summary>
-/// <param name="queue">The list.</param>
-/// <param name="name">Goes into every element, so that no other client adds the same.</param>
+/// <param name="queue">The key of the list that serves as the queue.</param>
+/// <param name="name">A name that is part of every element, so that no other client adds the same element.</param>
 internal sealed class QueueWorkload(string queue, string name) : IWorkload
 {
     private int _next;

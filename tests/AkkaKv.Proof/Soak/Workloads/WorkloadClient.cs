@@ -12,11 +12,11 @@ namespace AkkaKv.Proof.Soak.Workloads;
 /// A client that runs one operation at a time and records each outcome. It reconnects when the connection breaks, a reply times out, or the server is a
 /// replica. It never retries an operation.
 /// </summary>
-/// <param name="route">Finds its server.</param>
-/// <param name="workload">What it does.</param>
-/// <param name="history">Records the outcomes.</param>
+/// <param name="route">Finds the server that the client connects to.</param>
+/// <param name="workload">The workload that chooses the client's operations.</param>
+/// <param name="history">Records the outcome of each operation.</param>
 /// <param name="paceMs">Mean time between two operations in milliseconds.</param>
-/// <param name="random">Decides what it does and when.</param>
+/// <param name="random">The random source for the client's operations and pauses.</param>
 internal sealed class WorkloadClient(IRoute route, IWorkload workload, History history, int paceMs, Random random) : IDisposable
 {
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(8);
@@ -24,10 +24,10 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
 
     private RespClient? _client;
 
-    /// <summary>The number of the connection; each new one has another.</summary>
+    /// <summary>The number of the client's current connection; each new connection gets a new number.</summary>
     public int Connection { get; private set; }
 
-    /// <summary>Works until it is stopped; an operation under way is brought to its end first.</summary>
+    /// <summary>Runs the workload until cancelled, and finishes the operation in flight first.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -46,12 +46,12 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
         }
     }
 
-    /// <summary>Does one operation and notes what became of it; the reply, or null if there was none.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="kind">What it is.</param>
+    /// <summary>Performs one operation and records its outcome. Returns the reply, or null if there was none.</summary>
+    /// <param name="key">The key that the operation reads or writes.</param>
+    /// <param name="kind">The kind of operation to record.</param>
     /// <param name="value">What is written or added; null where the reply is the value.</param>
-    /// <param name="requests">The request, and those behind it that must be answered too before it counts as acknowledged.</param>
-    /// <param name="confirm">Whether the replies to all requests acknowledge it; null: it is enough that none is an error.</param>
+    /// <param name="requests">The operation's request, followed by any requests that must also be answered before it counts as acknowledged.</param>
+    /// <param name="confirm">Decides from all replies whether the operation is acknowledged; if null, it is enough that none is an error.</param>
     /// <param name="answer">The part of the first reply that is the value; null: all of it.</param>
     public async Task<RespValue?> DoAsync(
         string key, OperationKind kind, string? value, string[][] requests, Func<RespValue[], bool>? confirm = null, Func<RespValue, RespValue>? answer = null)
@@ -64,7 +64,7 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
             RespValue? reply = await AskAsync(requests[i]);
             replies[i] = reply ?? RespValue.Null;
             outcome = reply is null ? Outcome.Unknown : ReplyOutcomes.OutcomeOf(reply);
-            // That the second request was refused does not undo the first.
+            // A refusal of the second request does not undo the first.
             if (i > 0 && outcome == Outcome.Refused)
             {
                 outcome = Outcome.Unknown;
@@ -81,7 +81,7 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
         return outcome == Outcome.Acknowledged ? replies[0] : null;
     }
 
-    /// <summary>Notes whether a promise was kept, and if not, what happened.</summary>
+    /// <summary>Records whether a session guarantee held, and if not, what happened.</summary>
     public void Check(string promise, bool isKept, string otherwise)
     {
         if (isKept)
@@ -97,7 +97,7 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
     /// <inheritdoc/>
     public void Dispose() => _client?.Dispose();
 
-    /// <summary>One request that no history is kept of; the reply, or null if there was none.</summary>
+    /// <summary>Sends one request without recording it in the history. Returns the reply, or null if there was none.</summary>
     public async Task<RespValue?> AskAsync(params string[] request)
     {
         if (_client is null)
@@ -130,7 +130,7 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
         }
     }
 
-    /// <summary>Connects if that is needed, and asks.</summary>
+    /// <summary>Connects if necessary, and sends one unrecorded request.</summary>
     public async Task<RespValue?> TryAsync(params string[] request)
     {
         if (_client is null)

@@ -18,14 +18,14 @@ internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
     /// <summary>The list whose additions count as acknowledged only when all replicas have them.</summary>
     public const string SafeList = "list:wait";
 
-    /// <summary>Counters.</summary>
+    /// <summary>The keys of the counters that the workloads increment.</summary>
     public static readonly IReadOnlyList<string> Counters = ["counter:router", "counter:sentinels", TransferWorkload.Prefix + "router",
         TransferWorkload.Prefix + "sentinels"];
 
     /// <summary>A list that elements are pushed to at one end and taken from at the other.</summary>
     public const string Queue = "line";
 
-    /// <summary>Registers.</summary>
+    /// <summary>The keys that the workloads use as read-write registers.</summary>
     public static readonly IReadOnlyList<string> Registers = ["register:0", "register:1"];
 
     /// <summary>All clients of a run.</summary>
@@ -54,7 +54,7 @@ internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
     }
 
     /// <summary>The workloads that run on every route to the master.</summary>
-    /// <param name="route">The route.</param>
+    /// <param name="route">The route by which the clients reach the master.</param>
     /// <param name="replicas">How many replicas must have the elements before a scan.</param>
     public static IEnumerable<IWorkload> OfRoute(IRoute route, int replicas) =>
     [

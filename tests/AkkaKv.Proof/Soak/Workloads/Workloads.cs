@@ -3,9 +3,9 @@ using AkkaKv.Proof.Histories;
 namespace AkkaKv.Proof.Soak.Workloads;
 
 /// <summary>Adds unique elements to a list or a set.</summary>
-/// <param name="command">RPUSH or SADD.</param>
-/// <param name="key">The key.</param>
-/// <param name="name">Goes into every element, so that no other client adds the same.</param>
+/// <param name="command">The command that adds an element: RPUSH or SADD.</param>
+/// <param name="key">The key of the list or set.</param>
+/// <param name="name">A name that is part of every element, so that no other client adds the same element.</param>
 /// <param name="waitFor">Replicas that WAIT must count before the element counts as acknowledged; 0: no WAIT.</param>
 internal sealed class AddWorkload(string command, string key, string name, int waitFor) : IWorkload
 {
@@ -33,7 +33,7 @@ internal sealed class CounterWorkload(string key) : IWorkload
         : client.DoAsync(key, OperationKind.Increment, null, [["INCR", key]]);
 }
 
-/// <summary>Only reads.</summary>
+/// <summary>A workload that only reads one key.</summary>
 internal sealed class ReadWorkload(string key) : IWorkload
 {
     /// <inheritdoc/>
