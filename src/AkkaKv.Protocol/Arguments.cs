@@ -8,7 +8,7 @@ internal readonly record struct ArgumentRange(int Offset, int Length)
     /// <summary>Marks an argument that was received outside the receive buffer. Its address is in the range that follows the request's ranges.</summary>
     public const int Elsewhere = -1;
 
-    /// <summary>An address in the form of a range.</summary>
+    /// <summary>Packs the address of an argument received outside the buffer into an offset and a length.</summary>
     public static ArgumentRange OfAddress(nint address) => new((int)address, (int)((long)address >> 32));
 
     /// <summary>The address that was passed to <see cref="OfAddress"/>.</summary>
@@ -81,12 +81,10 @@ public struct Arguments
         }
     }
 
-    /// <summary>The request that begins at argument <paramref name="index"/>.</summary>
+    /// <summary>A view of the request that starts at argument <paramref name="index"/>.</summary>
     public readonly Arguments From(int index) => new(_buffer, _ranges, _first + index, Count - index, _start, rawLength: 0);
 
-    /// <summary>
-    /// Assigns to a field of a heap object. The requests of a batch share their arrays, so this usually avoids the garbage collector's write barrier.
-    /// </summary>
+    /// <summary>Copies another request into this one, for use on a field of a heap object. The requests of a batch share their arrays, so this usually avoids the garbage collector's write barrier.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Assign(in Arguments other)
     {

@@ -3,12 +3,12 @@ using AkkaKv.Platform;
 namespace AkkaKv.Protocol;
 
 /// <summary>How this process logs in at another server.</summary>
-/// <param name="User">Empty for the default user.</param>
+/// <param name="User">The user name to log in with; empty for the default user.</param>
 /// <param name="Passwords">The current password, and the previous one for a server that a rotation has not reached yet.</param>
 public sealed record Credentials(string User, SecretPair Passwords)
 {
     /// <summary>One AUTH for each password, the current one first. The login has succeeded if any of them has.</summary>
-    /// <remarks>They may be sent in one go, because a refused AUTH does not undo an earlier login.</remarks>
+    /// <remarks>The AUTH commands may be pipelined, because a refused AUTH does not undo an earlier login.</remarks>
     public string[][] ToCommands() => [.. Passwords.Accepted.Select(password => (string[])(User.Length > 0 ? ["AUTH", User, password] : ["AUTH", password]))];
 
     /// <summary>Returns only the user name, never a password.</summary>

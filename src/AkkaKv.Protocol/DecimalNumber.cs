@@ -6,7 +6,7 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public static class DecimalNumber
 {
-    /// <summary>The digits and sign of the longest 64-bit number.</summary>
+    /// <summary>The maximum length of a 64-bit integer as decimal text, including its sign.</summary>
     public const int MaxLength = 20;
 
     /// <summary>Parses all of <paramref name="text"/>. Returns false unless it is the canonical form of a 64-bit integer.</summary>

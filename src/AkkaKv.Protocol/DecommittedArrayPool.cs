@@ -11,7 +11,7 @@ internal static class DecommittedArrayPool
     private static readonly Lock Gate = new();
     private static readonly Dictionary<int, Stack<WeakGCHandle<byte[]>>> ByLength = [];
 
-    /// <summary>Empties an array on this thread, which may take milliseconds.</summary>
+    /// <summary>Releases an array's pages to the operating system and pools the array. This may block the calling thread for milliseconds.</summary>
     public static void Add(byte[] array)
     {
         ReleasePages(array);
@@ -26,7 +26,7 @@ internal static class DecommittedArrayPool
         }
     }
 
-    /// <summary>An array of exactly this length, or null.</summary>
+    /// <summary>Takes a pooled array of exactly the given length; null if there is none.</summary>
     public static byte[]? Take(int length)
     {
         lock (Gate)

@@ -181,13 +181,13 @@ public static class DoubleReader
             exponent += ReadExponent(text.Slice(at + 1, exponentLength - 1));
         }
 
-        // This rounds only once: 64 bits exceed a double's precision, and the lowest bit stands for the dropped digits.
+        // The conversion to a double rounds only once: 64 bits exceed its precision, and the lowest bit stands for the dropped digits.
         value = Math.ScaleB((double)(mantissa | (hasMore ? 1ul : 0)), exponent);
         outOfRange = double.IsInfinity(value) || (value == 0 && mantissa != 0);
         return at + exponentLength;
     }
 
-    /// <summary>The length of "e-12", or 0 if no digit follows the letter.</summary>
+    /// <summary>The length of a number's exponent such as "e-12", or 0 if no digit follows the letter.</summary>
     private static int CountExponent(ReadOnlySpan<byte> text, byte letter)
     {
         if (text.Length < 2 || (text[0] | 0x20) != letter)

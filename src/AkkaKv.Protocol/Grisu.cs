@@ -15,7 +15,7 @@ internal static class Grisu
     private const ulong HiddenBit = 1UL << FractionBits;
     private const int ExponentBias = 1075;
 
-    // The table has every eighth power of ten.
+    // The table of cached powers holds every eighth power of ten.
     private const int FirstPower = -348;
     private const int PowerStep = 8;
     private const int PowerCount = 87;
@@ -47,7 +47,7 @@ internal static class Grisu
         ulong power = Powers[index].Significand;
         exponent = -(FirstPower + (index * PowerStep));
 
-        // Each product may be off by one, so the bounds move inwards.
+        // Each rounded product may be off by one, so the bounds of the rounding interval are moved inwards.
         ulong upper = Multiply(exact + halfGap, power) - 1;
         ulong lower = Multiply(exact - lowerGap, power) + 1;
         return Shorten(upper, upper - lower, upper - Multiply(exact, power), ScaledBits(binaryExponent, index), ref exponent);
@@ -81,7 +81,7 @@ internal static class Grisu
             exponent--;
         }
 
-        // Of the candidates of this length, take the one nearest to the exact value.
+        // Among the decimal candidates with this many digits, take the nearest to the exact value.
         while (rest < toExact && width - rest >= unit && (rest + unit < toExact || toExact - rest > rest + unit - toExact))
         {
             digits--;
@@ -91,7 +91,7 @@ internal static class Grisu
         return digits;
     }
 
-    /// <summary>Where two powers fit, the first guess decides which one is taken, and so the last digit of some values. This guess is Redis's.</summary>
+    /// <summary>Chooses the cached power of ten for a binary exponent. Where two powers fit, the initial estimate decides, and affects the last digit of some values; it is the same as Redis's.</summary>
     private static int PowerFor(int binaryExponent)
     {
         int index = ((int)(-(binaryExponent + PowerCount) * DigitsPerBit) - FirstPower) / PowerStep;
@@ -105,7 +105,7 @@ internal static class Grisu
 
     private static int ScaledBits(int binaryExponent, int index) => -(binaryExponent + Powers[index].Exponent + 64);
 
-    /// <summary>The upper half of the product, rounded.</summary>
+    /// <summary>The upper 64 bits of a 128-bit product, rounded.</summary>
     private static ulong Multiply(ulong left, ulong right) => Math.BigMul(left, right, out ulong low) + (low >> 63);
 
     /// <summary>A power of ten as 64 significant bits, rounded, and a binary exponent.</summary>

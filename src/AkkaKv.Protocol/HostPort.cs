@@ -4,8 +4,8 @@ using System.Globalization;
 namespace AkkaKv.Protocol;
 
 /// <summary>A host name or address with a TCP port: <c>10.0.0.5:6379</c>, <c>db1:6379</c>, <c>[::1]:6379</c>.</summary>
-/// <param name="Host">Name or address, without brackets.</param>
-/// <param name="Port">1 to 65535.</param>
+/// <param name="Host">The host name or IP address, without brackets.</param>
+/// <param name="Port">The TCP port, 1 to 65535.</param>
 public readonly record struct HostPort(string Host, int Port)
 {
     /// <summary>Reads <c>host:port</c>. Redis writes the two with a space between them in REPLICAOF, which is accepted too.</summary>
@@ -57,7 +57,7 @@ public readonly record struct HostPort(string Host, int Port)
         return text[separator] == ' ' || !value.Host.Contains(':');
     }
 
-    /// <summary>The form that <see cref="TryParse"/> reads.</summary>
+    /// <summary>Formats the address as host:port, which <see cref="TryParse"/> reads.</summary>
     public override string ToString() => Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
     private static bool TryParsePort(ReadOnlySpan<char> text, out int port) =>

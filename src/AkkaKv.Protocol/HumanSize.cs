@@ -5,7 +5,7 @@ namespace AkkaKv.Protocol;
 /// <summary>Formats sizes in Redis's human-readable form.</summary>
 public static class HumanSize
 {
-    /// <summary><c>1.50M</c>, as INFO's _human fields.</summary>
+    /// <summary>Formats a byte count like INFO's _human fields, for example <c>1.50M</c>.</summary>
     public static string Format(long bytes) => bytes switch
     {
         < 1L << 10 => string.Create(CultureInfo.InvariantCulture, $"{bytes}B"),

@@ -11,7 +11,7 @@ public static class LargeArrays
     /// <summary>The shortest array that <see cref="Take"/> returns.</summary>
     private const int LengthMin = 64 * 1024;
 
-    /// <summary>Longer arrays are not pooled.</summary>
+    /// <summary>The length in bytes of the longest array that is pooled.</summary>
     private const int KeptLengthMax = 4 * 1024 * 1024;
 
     /// <summary>The maximum size of the pool in bytes.</summary>
@@ -26,7 +26,7 @@ public static class LargeArrays
     private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(1);
     private static long _kept;
 
-    /// <summary>An array of at least that length, with any content. Its address never changes.</summary>
+    /// <summary>Takes a pinned array of at least the given length, with undefined content.</summary>
     public static byte[] Take(int length) => TakeExactly(RoundUp(length));
 
     /// <summary>
@@ -134,7 +134,7 @@ public static class LargeArrays
     {
         public readonly Stack<byte[]> Arrays = new();
 
-        /// <summary>The lowest count since the last cleanup; 0 for a new shelf.</summary>
+        /// <summary>The lowest number of pooled arrays of this length since the last cleanup; 0 for a new bucket.</summary>
         public int Least;
     }
 }

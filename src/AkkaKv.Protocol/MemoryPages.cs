@@ -15,7 +15,7 @@ internal static class MemoryPages
         long firstPage = (start + page - 1) / page * page;
         long wholeLength = ((start + length) / page * page) - firstPage;
 
-        // Where it is refused, as for locked memory, the pages stay resident.
+        // If madvise fails, as it does for locked memory, the pages stay resident.
         if (wholeLength > 0 && OperatingSystem.IsLinux())
         {
             _ = Advise((nint)firstPage, (nuint)wholeLength, DontNeed);

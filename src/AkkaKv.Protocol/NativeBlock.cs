@@ -14,7 +14,7 @@ namespace AkkaKv.Protocol;
 /// </remarks>
 public sealed unsafe class NativeBlock : MemoryManager<byte>
 {
-    /// <summary>The size of a block, in bytes.</summary>
+    /// <summary>The size of a native memory block, in bytes.</summary>
     public const int Size = 64 * 1024;
 
     /// <summary>The most blocks that are pooled: 32 MB.</summary>
@@ -41,7 +41,7 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
     /// <inheritdoc/>
     public override Memory<byte> Memory => CreateMemory(Size);
 
-    /// <summary>Takes a block with undefined content.</summary>
+    /// <summary>Takes a native memory block from the pool, or allocates one. Its content is undefined.</summary>
     public static NativeBlock Take()
     {
         lock (Gate)
@@ -85,7 +85,7 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
     /// <inheritdoc/>
     public override void Unpin()
     {
-        // The memory never moves.
+        // Does nothing, because the block's native memory never moves.
     }
 
     /// <inheritdoc/>

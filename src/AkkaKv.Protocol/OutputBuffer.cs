@@ -21,16 +21,16 @@ public sealed class OutputBuffer : IBufferWriter<byte>
     private OutputSegment? _head;
     private OutputSegment? _tail;
 
-    /// <summary>How many bytes are held.</summary>
+    /// <summary>The number of bytes in the output buffer.</summary>
     public long Length { get; private set; }
 
-    /// <summary>Whether nothing is held.</summary>
+    /// <summary>Whether the output buffer holds no bytes.</summary>
     public bool IsEmpty => Length == 0;
 
     /// <summary>The bytes that the segments occupy, used or not. Output limits should count this.</summary>
     public long Capacity { get; private set; }
 
-    /// <summary>The first run of bytes; empty when nothing is held.</summary>
+    /// <summary>The bytes of the output buffer's first segment; empty if the buffer is empty.</summary>
     public ReadOnlyMemory<byte> First => _head is null ? default : _head.Content;
 
     /// <summary>Whether all bytes lie in <see cref="First"/>, so that one plain send suffices.</summary>
@@ -160,7 +160,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         _head.Start += (int)count;
     }
 
-    /// <summary>Takes back what was written last, so that <paramref name="length"/> bytes are left.</summary>
+    /// <summary>Discards the most recently written bytes, so that <paramref name="length"/> bytes are left.</summary>
     public void Truncate(long length)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
@@ -192,7 +192,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         }
     }
 
-    /// <summary>Drops everything and gives the segments back.</summary>
+    /// <summary>Discards all buffered bytes and returns the segments to their pools.</summary>
     public void Clear()
     {
         while (_head is not null)
@@ -237,17 +237,17 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         {
             if (segment.Length > 0)
             {
-                // This socket API needs arrays, so other memory is copied.
+                // The socket's scatter-send API needs arrays, so other memory is copied.
                 list.Add(MemoryMarshal.TryGetArray(segment.Content, out ArraySegment<byte> array) ? array : segment.Content.ToArray());
                 segmentsMax--;
             }
         }
     }
 
-    /// <summary>The runs of bytes, in order, without copying or allocating.</summary>
+    /// <summary>Enumerates the bytes of the buffer's segments in order, without copying or allocating.</summary>
     public SegmentEnumerator GetEnumerator() => new(_head);
 
-    /// <summary>A copy of everything held.</summary>
+    /// <summary>Copies all buffered bytes into a new array.</summary>
     public byte[] ToArray()
     {
         byte[] copy = new byte[Length];
@@ -291,7 +291,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         Length += bytes.Length;
     }
 
-    /// <summary>The longest header that fits a gap: a type byte, 20 digits, a line end.</summary>
+    /// <summary>The size of the gap reserved for a reply header that is written later: a type byte, 20 digits, a line end.</summary>
     internal const int GapSize = 24;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -322,7 +322,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         Capacity += segment.Capacity;
     }
 
-    /// <summary>Enumerates the runs of an <see cref="OutputBuffer"/>.</summary>
+    /// <summary>Enumerates the bytes of an <see cref="OutputBuffer"/>, one segment at a time.</summary>
     public struct SegmentEnumerator
     {
         private OutputSegment? _next;
@@ -333,10 +333,10 @@ public sealed class OutputBuffer : IBufferWriter<byte>
             Current = default;
         }
 
-        /// <summary>The current run; never empty.</summary>
+        /// <summary>The bytes of the current segment; never empty.</summary>
         public ReadOnlyMemory<byte> Current { get; private set; }
 
-        /// <summary>Moves to the next run.</summary>
+        /// <summary>Moves to the output buffer's next non-empty segment.</summary>
         public bool MoveNext()
         {
             while (_next is not null)

@@ -15,7 +15,7 @@ internal sealed class OutputSegment(byte[] bytes, IMemoryOwner<byte>? lent = nul
     /// <summary>The filled part of the segment.</summary>
     public ReadOnlyMemory<byte> Content => lent is null ? Bytes.AsMemory(Start, Length) : lent.Memory[Start..End];
 
-    /// <summary>The memory that it occupies, in bytes.</summary>
+    /// <summary>The memory that the output segment occupies, in bytes.</summary>
     public int Capacity => lent?.Memory.Length ?? Bytes.Length;
 
     /// <summary>Creates a segment over borrowed memory, which it disposes of on release.</summary>
@@ -56,7 +56,7 @@ internal static class OutputSegmentPool
     /// <summary>The size of a pooled segment, in bytes.</summary>
     public const int SegmentSize = 16 * 1024;
 
-    /// <summary>How many segments are kept at most: 16 MB of them.</summary>
+    /// <summary>The maximum number of pooled output segments: 16 MB in total.</summary>
     private const int SegmentsKept = 1024;
 
     private static readonly Lock Gate = new();
@@ -101,7 +101,7 @@ internal static class OutputSegmentPool
             }
         }
 
-        // As garbage it would stay resident until the next full collection, which may never come.
+        // Return the segment's array: as garbage it would stay resident until the next full collection, which may never come.
         LargeArrays.Return(segment.Bytes);
     }
 }

@@ -7,7 +7,7 @@ public sealed class OwnedArguments
     private readonly ArgumentRange[] _ranges;
     private readonly int _rawLength;
 
-    /// <summary>Copies <paramref name="source"/>.</summary>
+    /// <summary>Copies the request <paramref name="source"/> out of its receive buffer.</summary>
     public OwnedArguments(in Arguments source)
     {
         _ranges = new ArgumentRange[source.Count];
@@ -56,9 +56,9 @@ public sealed class OwnedArguments
         }
     }
 
-    /// <summary>How many bytes the copy holds.</summary>
+    /// <summary>The size of the copied request in bytes.</summary>
     public int Size => _bytes.Length;
 
-    /// <summary>The request; valid as long as this object.</summary>
+    /// <summary>A view of the copied request, valid as long as this object.</summary>
     public Arguments View => new(_bytes, _ranges, 0, _ranges.Length, 0, _rawLength);
 }

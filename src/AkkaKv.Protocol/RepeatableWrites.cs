@@ -6,22 +6,22 @@ namespace AkkaKv.Protocol;
 /// <summary>The options with which a write can safely run twice in a row.</summary>
 public enum RepeatRule
 {
-    /// <summary>The write is never repeatable.</summary>
+    /// <summary>The write is never safe to run twice.</summary>
     Never,
 
     /// <summary>The write is repeatable with any options.</summary>
     Always,
 
-    /// <summary>SET: with an expiry, but without a condition or GET.</summary>
+    /// <summary>SET is repeatable with an expiry, but not with a condition or GET.</summary>
     ExpiryOnly,
 
-    /// <summary>EXPIRE: without a condition after its time.</summary>
+    /// <summary>EXPIRE is repeatable if no condition follows its time.</summary>
     NoCondition,
 
-    /// <summary>ZADD: without options before its first score.</summary>
+    /// <summary>ZADD is repeatable if no option precedes its first score.</summary>
     NoLeadingOption,
 
-    /// <summary>JSON.SET: of the whole document, without an option. Another path may select something else the second time.</summary>
+    /// <summary>JSON.SET is repeatable for the whole document, without an option. Another path may select something else the second time.</summary>
     WholeDocument,
 }
 
@@ -31,7 +31,7 @@ public enum RepeatRule
 /// </summary>
 public static class RepeatableWrites
 {
-    /// <summary>The rules, by the commands' names.</summary>
+    /// <summary>Maps a write command's name to the rule for when it can safely run twice.</summary>
     public static FrozenDictionary<string, RepeatRule> Rules { get; } = new (string Names, RepeatRule Rule)[]
     {
         ("del getex hdel hmset hset lset mset persist pfadd psetex sadd setex setrange srem unlink xack xdel zrem zremrangebylex zremrangebyscore",
@@ -42,7 +42,7 @@ public static class RepeatableWrites
         ("json.set", RepeatRule.WholeDocument),
     }.SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Rule))).ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The effects of a write under this rule.</summary>
+    /// <summary>Classifies a write request as repeatable or not, according to its command's rule.</summary>
     public static RequestEffects EffectsOf(this RepeatRule rule, in Arguments request) =>
         rule != RepeatRule.Never && Allows(rule, request) ? RequestEffects.Overwrites : RequestEffects.Unrepeatable;
 

@@ -5,16 +5,16 @@ namespace AkkaKv.Protocol;
 /// <summary>The first line of a reply: its type and, where the type has one, its length or value.</summary>
 internal readonly record struct ReplyHeader(byte Type, long Number, int TextStart, int TextLength)
 {
-    /// <summary>The longest line of a type whose line is a number.</summary>
+    /// <summary>The maximum length of a reply's header line that holds a number.</summary>
     private const int NumberLineMax = 64;
 
-    /// <summary>Whether a counted run of bytes follows the line.</summary>
+    /// <summary>Whether a string of the announced length follows the reply's header line.</summary>
     public bool HasPayload => Type is (byte)'$' or (byte)'=' or (byte)'!';
 
     /// <summary>Whether the reply is a null of RESP2 (<c>$-1</c>, <c>*-1</c>) or RESP3 (<c>_</c>).</summary>
     public bool IsNull => Type == '_' || (Type is (byte)'$' or (byte)'*' && Number < 0);
 
-    /// <summary>How many replies follow as the items of this one; 0 for a null array.</summary>
+    /// <summary>The number of nested replies that follow this header; 0 for a null array.</summary>
     public long ItemCount => Type switch
     {
         (byte)'*' or (byte)'~' or (byte)'>' => Math.Max(0, Number),

@@ -15,10 +15,10 @@ public sealed class ReplyReader
     /// <summary>The longest string that is accepted, in bytes.</summary>
     public long BulkLengthMax { get; set; } = RequestLimits.BulkLengthDefaultMax;
 
-    /// <summary>After <see cref="ParseStatus.Error"/>: what is wrong.</summary>
+    /// <summary>After <see cref="ParseStatus.Error"/>, describes how the reply violates the protocol.</summary>
     public string ErrorMessage { get; private set; } = "";
 
-    /// <summary>Forgets a reply that is not complete.</summary>
+    /// <summary>Discards a partially read reply.</summary>
     public void Reset()
     {
         _open.Clear();
@@ -55,7 +55,7 @@ public sealed class ReplyReader
         }
     }
 
-    /// <summary>Reads one item. The value is null if the item opens an aggregate.</summary>
+    /// <summary>Reads one RESP item. The value is null if the item opens an aggregate, such as an array.</summary>
     private ParseStatus ReadOne(ReadOnlySpan<byte> bytes, ref int position, out RespValue? value)
     {
         value = null;
@@ -169,7 +169,7 @@ public sealed class ReplyReader
         return Utf8Parser.TryParse(text, out value, out int used) && used == text.Length;
     }
 
-    /// <summary>An attribute yields no value; the reply after it is used instead.</summary>
+    /// <summary>A RESP3 attribute yields no value; the reply after it is used instead.</summary>
     private static RespValue? Close(Frame frame) => frame.Type switch
     {
         (byte)'|' => null,

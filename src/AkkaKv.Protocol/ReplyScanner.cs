@@ -6,7 +6,7 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class ReplyScanner
 {
-    // Only JSON documents and the results of scripts nest deeper.
+    // The usual maximum nesting depth of a reply. Only JSON documents and the results of scripts nest deeper.
     private const int UsualDepthMax = 16;
 
     // Replies still to come on each nesting level.
@@ -18,13 +18,13 @@ public sealed class ReplyScanner
     /// <summary>The type byte of the reply that was last begun at the top level ('-' for an error, '&gt;' for a push).</summary>
     public byte Type { get; private set; }
 
-    /// <summary>Whether that reply is a null.</summary>
+    /// <summary>Whether the most recently begun top-level reply is a null.</summary>
     public bool IsNull { get; private set; }
 
     /// <summary>Whether the scanner is in the middle of a reply.</summary>
     public bool InReply => _depth > 0 || _payloadLeft > 0;
 
-    /// <summary>Forgets a reply that is not complete.</summary>
+    /// <summary>Discards the state of a partially scanned reply.</summary>
     public void Reset()
     {
         _depth = 0;

@@ -18,16 +18,16 @@ public sealed class ReplyWriter(OutputBuffer output)
     // Redis searches only this many bytes for the end of an error code.
     private const int ErrorCodeLengthMax = 30;
 
-    // From here on 17 digits are not enough for a whole number.
+    // The magnitude from which a whole number needs more than 17 digits.
     private const double WholeLimit = 1e17;
 
     private byte[] _lastErrorCode = [];
     private int _lastErrorCodeLength;
 
-    /// <summary>Where the replies go. The host may exchange it between two replies.</summary>
+    /// <summary>The buffer that receives the replies. The host may exchange it between two replies.</summary>
     public OutputBuffer Output { get; set; } = output;
 
-    /// <summary>2 or 3: what the client agreed to by HELLO.</summary>
+    /// <summary>The RESP version that the client chose with HELLO: 2 or 3.</summary>
     public int RespVersion { get; set; } = 2;
 
     /// <summary>Whether doubles have their shortest form, as since Redis 7.2, instead of 17 significant digits.</summary>
@@ -45,10 +45,10 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// </summary>
     public ReadOnlySpan<byte> LastErrorCode => _lastErrorCode.AsSpan(0, _lastErrorCodeLength);
 
-    /// <summary><c>+OK</c>.</summary>
+    /// <summary>Writes the reply <c>+OK</c>.</summary>
     public void Ok() => Literal("+OK\r\n"u8);
 
-    /// <summary>A simple string. <paramref name="text"/> must not contain line ends.</summary>
+    /// <summary>Writes a simple string reply. <paramref name="text"/> must not contain line ends.</summary>
     public void SimpleString(ReadOnlySpan<byte> text) => Line((byte)'+', text);
 
     /// <summary>
@@ -91,7 +91,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         ArrayPool<byte>.Shared.Return(rented);
     }
 
-    /// <summary>A 64-bit integer.</summary>
+    /// <summary>Writes a 64-bit integer reply.</summary>
     public void Integer(long value)
     {
         if ((ulong)value <= 1)
@@ -103,7 +103,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         Header((byte)':', value);
     }
 
-    /// <summary>A bulk string.</summary>
+    /// <summary>Writes a bulk string reply.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Bulk(ReadOnlySpan<byte> value)
     {
@@ -135,7 +135,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         Output.Write("\r\n"u8);
     }
 
-    /// <summary>A bulk string from text, written as UTF-8.</summary>
+    /// <summary>Writes text as a bulk string reply, in UTF-8.</summary>
     public void Bulk(string text)
     {
         int length = System.Text.Encoding.UTF8.GetMaxByteCount(text.Length);
@@ -210,7 +210,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         }
     }
 
-    /// <summary>A boolean; in RESP2 the integer 1 or 0.</summary>
+    /// <summary>Writes a boolean reply; in RESP2 the integer 1 or 0.</summary>
     public void Boolean(bool value)
     {
         if (RespVersion == 2)
@@ -236,7 +236,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         }
     }
 
-    /// <summary>Text with a format of three letters (<c>txt</c>, <c>mkd</c>); in RESP2 a bulk string without it.</summary>
+    /// <summary>Writes a verbatim string reply with a three-letter format (<c>txt</c>, <c>mkd</c>); in RESP2 a bulk string without the format.</summary>
     public void Verbatim(ReadOnlySpan<byte> text, ReadOnlySpan<byte> format)
     {
         if (format.Length != 3)
@@ -262,7 +262,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         Output.Write("\r\n"u8);
     }
 
-    /// <summary>Bytes that already are one or more complete replies.</summary>
+    /// <summary>Writes bytes that are already encoded as one or more complete replies.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Literal(ReadOnlySpan<byte> reply)
     {

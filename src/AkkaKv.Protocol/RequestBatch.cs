@@ -16,7 +16,7 @@ public sealed class RequestBatch
     private Request[] _requests = new Request[4];
     private int _rangeCount;
 
-    /// <summary>The number of complete requests.</summary>
+    /// <summary>The number of complete requests in the batch.</summary>
     public int Count { get; private set; }
 
     /// <summary>The request at <paramref name="index"/>, in the order of arrival.</summary>
@@ -31,7 +31,7 @@ public sealed class RequestBatch
         }
     }
 
-    /// <summary>Forgets all requests and the buffer they lay in.</summary>
+    /// <summary>Empties the batch of requests and drops its reference to the receive buffer.</summary>
     public void Clear()
     {
         Count = 0;

@@ -6,7 +6,7 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class RequestBuilder
 {
-    /// <summary>A larger buffer is not kept for reuse.</summary>
+    /// <summary>The size in bytes of the largest request buffer that is kept for reuse.</summary>
     private const int KeptBytes = 1024 * 1024;
 
     private byte[] _bytes = new byte[256];
@@ -43,6 +43,6 @@ public sealed class RequestBuilder
         _length += argument.Length;
     }
 
-    /// <summary>The request; valid until <see cref="Clear"/>.</summary>
+    /// <summary>Returns the assembled request, which is valid until <see cref="Clear"/>.</summary>
     public Arguments Build() => new(_bytes, _ranges, 0, _count, 0, 0);
 }

@@ -15,9 +15,9 @@ public static class RequestLimits
     /// <summary>Redis's default of <c>proto-max-bulk-len</c>, in bytes.</summary>
     public const long BulkLengthDefaultMax = 512L * 1024 * 1024;
 
-    /// <summary>The most items that a client may send before it has authenticated.</summary>
+    /// <summary>The most arguments per request that a client may send before it has authenticated.</summary>
     public const int UnauthenticatedMultibulkMax = 10;
 
-    /// <summary>The longest item that a client may send before it has authenticated, in bytes.</summary>
+    /// <summary>The longest argument that a client may send before it has authenticated, in bytes.</summary>
     public const int UnauthenticatedBulkMax = 16384;
 }

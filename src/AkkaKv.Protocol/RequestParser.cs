@@ -52,7 +52,7 @@ public sealed class RequestParser
     /// </summary>
     public int AwaitedLength { get; private set; }
 
-    /// <summary>See <see cref="AwaitedLength"/>.</summary>
+    /// <summary>The offset of the incomplete argument from the consumed position; see <see cref="AwaitedLength"/>.</summary>
     public int AwaitedOffset { get; private set; }
 
     /// <summary>Whether the host may receive the awaited argument outside the buffer. This is allowed for one argument per request.</summary>
@@ -71,10 +71,10 @@ public sealed class RequestParser
         AwaitedLength = 0;
     }
 
-    /// <summary>The host has read the pending request itself. Unlike <see cref="Reset"/>, this keeps the memory for the next.</summary>
+    /// <summary>Drops the partial request, which the host has read itself. Unlike <see cref="Reset"/>, this keeps the parser's memory for the next request.</summary>
     public void SkipPending() => (_inRequest, _elsewhere, _pendingCount) = (false, 0, 0);
 
-    /// <summary>Forgets a pending request.</summary>
+    /// <summary>Discards a partially parsed request.</summary>
     public void Reset()
     {
         _inRequest = false;
@@ -92,8 +92,8 @@ public sealed class RequestParser
     /// </summary>
     /// <param name="buffer">The receive buffer.</param>
     /// <param name="start">The first byte that no earlier call consumed; a pending request begins here.</param>
-    /// <param name="end">The end of what was received.</param>
-    /// <param name="batch">Receives the requests; may hold earlier ones of the same buffer.</param>
+    /// <param name="end">The offset at which the received bytes end.</param>
+    /// <param name="batch">Receives the parsed requests; may already hold earlier requests from the same buffer.</param>
     /// <param name="consumed">The position up to which bytes are consumed: the caller may drop everything before it once the batch is done.</param>
     public ParseStatus Parse(byte[] buffer, int start, int end, RequestBatch batch, out int consumed)
     {

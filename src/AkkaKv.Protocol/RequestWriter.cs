@@ -12,7 +12,7 @@ public static class RequestWriter
     /// <summary>Begins a request of <paramref name="count"/> arguments, the command name included.</summary>
     public static void WriteHeader(IBufferWriter<byte> output, int count) => WriteLength(output, (byte)'*', count);
 
-    /// <summary>Writes one argument.</summary>
+    /// <summary>Writes one argument of a request as a bulk string.</summary>
     public static void WriteArgument(IBufferWriter<byte> output, ReadOnlySpan<byte> argument)
     {
         if (argument.Length <= ShortArgumentMax)

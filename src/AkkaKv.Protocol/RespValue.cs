@@ -6,43 +6,43 @@ namespace AkkaKv.Protocol;
 /// <summary>The type of a reply.</summary>
 public enum RespKind
 {
-    /// <summary><c>_</c>, or the -1 length of RESP2.</summary>
+    /// <summary>A null reply: <c>_</c>, or the -1 length of RESP2.</summary>
     Null,
 
-    /// <summary><c>+</c></summary>
+    /// <summary>A simple string reply (<c>+</c>).</summary>
     SimpleString,
 
-    /// <summary><c>-</c>, or <c>!</c> of RESP3.</summary>
+    /// <summary>An error reply: <c>-</c>, or <c>!</c> of RESP3.</summary>
     Error,
 
-    /// <summary><c>:</c></summary>
+    /// <summary>An integer reply (<c>:</c>).</summary>
     Integer,
 
-    /// <summary><c>$</c></summary>
+    /// <summary>A bulk string reply (<c>$</c>).</summary>
     Bulk,
 
-    /// <summary><c>*</c></summary>
+    /// <summary>An array reply (<c>*</c>).</summary>
     Array,
 
-    /// <summary><c>%</c>; the items are key, value, key, value.</summary>
+    /// <summary>A RESP3 map reply (<c>%</c>); the items are key, value, key, value.</summary>
     Map,
 
-    /// <summary><c>~</c></summary>
+    /// <summary>A RESP3 set reply (<c>~</c>).</summary>
     Set,
 
-    /// <summary><c>&gt;</c></summary>
+    /// <summary>A RESP3 out-of-band push message (<c>&gt;</c>).</summary>
     Push,
 
-    /// <summary><c>,</c></summary>
+    /// <summary>A RESP3 double reply (<c>,</c>).</summary>
     Double,
 
-    /// <summary><c>#</c></summary>
+    /// <summary>A RESP3 boolean reply (<c>#</c>).</summary>
     Boolean,
 
-    /// <summary><c>(</c></summary>
+    /// <summary>A RESP3 big number reply (<c>(</c>).</summary>
     BigNumber,
 
-    /// <summary><c>=</c>; the bytes are the text without its format.</summary>
+    /// <summary>A RESP3 verbatim string reply (<c>=</c>); the bytes are the text without its format.</summary>
     Verbatim,
 }
 
@@ -61,31 +61,31 @@ public sealed class RespValue
         Items = items ?? [];
     }
 
-    /// <summary>The type.</summary>
+    /// <summary>The RESP type of the reply.</summary>
     public RespKind Kind { get; }
 
     /// <summary>The bytes of a string, error, big number or verbatim text; empty for all others.</summary>
     public byte[] Bytes { get; }
 
-    /// <summary>The value of an integer; 1 or 0 for a boolean.</summary>
+    /// <summary>The value of an integer reply; 1 or 0 for a boolean reply.</summary>
     public long Integer { get; }
 
-    /// <summary>The value of a double.</summary>
+    /// <summary>The value of a double reply.</summary>
     public double Double { get; }
 
     /// <summary>The items of an array, set, push, or (keys and values in turn) map; empty for all others.</summary>
     public IReadOnlyList<RespValue> Items { get; }
 
-    /// <summary>Whether this is an error.</summary>
+    /// <summary>Whether the reply is an error.</summary>
     public bool IsError => Kind == RespKind.Error;
 
-    /// <summary>Whether this is the null reply.</summary>
+    /// <summary>Whether the reply is a null.</summary>
     public bool IsNull => Kind == RespKind.Null;
 
-    /// <summary>The item at <paramref name="index"/>.</summary>
+    /// <summary>The item at <paramref name="index"/> of an array, set, push or map reply.</summary>
     public RespValue this[int index] => Items[index];
 
-    /// <summary>The value as text: strings as UTF-8, numbers in decimal, null as the empty string.</summary>
+    /// <summary>The reply as text: strings as UTF-8, numbers in decimal, null as the empty string.</summary>
     public string Text => Kind switch
     {
         RespKind.Integer or RespKind.Boolean => Integer.ToString(CultureInfo.InvariantCulture),

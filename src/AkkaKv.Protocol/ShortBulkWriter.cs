@@ -8,15 +8,15 @@ namespace AkkaKv.Protocol;
 /// <summary>Encodes bulk strings whose length has at most two digits. For these a call of memmove and the bounds checks cost more than the copy.</summary>
 internal static class ShortBulkWriter
 {
-    /// <summary>The longest value.</summary>
+    /// <summary>The maximum length in bytes of a short bulk string.</summary>
     public const int LengthMax = 99;
 
-    /// <summary>The bytes that <see cref="Write"/> needs.</summary>
+    /// <summary>The buffer space in bytes that <see cref="Write"/> needs for a short bulk string.</summary>
     public const int Room = LengthMax + 7;
 
     private const uint LineEnd = '\r' | ('\n' << 8);
 
-    /// <summary>Writes header, value and line end, and returns their size.</summary>
+    /// <summary>Writes a short bulk string's header, value and line end, and returns their total size.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Write(Span<byte> target, ReadOnlySpan<byte> value)
     {
@@ -42,7 +42,7 @@ internal static class ShortBulkWriter
         return (int)(header + length + 2);
     }
 
-    /// <summary>The last piece overlaps the one before it, so nothing beyond the value is read.</summary>
+    /// <summary>Copies a short value in fixed-size pieces. The last piece overlaps the one before it, so nothing beyond the value is read.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Copy(ref byte from, ref byte to, nuint length)
     {

@@ -8,16 +8,16 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public static class ShortFrameScanner
 {
-    /// <summary>The result for bytes that are not such a frame, or not all of it.</summary>
+    /// <summary>The scan result for bytes that are not a short, complete, well-formed RESP frame.</summary>
     public const int Unknown = -1;
 
     private const int DigitsMax = 4;
 
     /// <summary>Where the request ends that begins at <paramref name="start"/>, or <see cref="Unknown"/>.</summary>
-    /// <param name="bytes">The input.</param>
-    /// <param name="start">The request's first byte.</param>
-    /// <param name="name">Its first argument.</param>
-    /// <param name="count">How many arguments it has, with the name.</param>
+    /// <param name="bytes">The received bytes to scan.</param>
+    /// <param name="start">The offset of the request's first byte.</param>
+    /// <param name="name">The request's command name.</param>
+    /// <param name="count">The request's argument count, including the command name.</param>
     public static int FindRequestEnd(ReadOnlySpan<byte> bytes, int start, out ReadOnlySpan<byte> name, out int count)
     {
         name = default;
@@ -63,7 +63,7 @@ public static class ShortFrameScanner
             return Unknown;
         }
 
-        // Nothing may follow a leading zero.
+        // In a RESP length, no digit may follow a leading zero.
         var (value, end) = (line[1] - '0', 2);
         while (value > 0 && end <= DigitsMax && end < line.Length - 2 && char.IsAsciiDigit((char)line[end]))
         {

@@ -9,7 +9,7 @@ namespace AkkaKv.Protocol;
 /// </summary>
 internal static class ShortRequestParser
 {
-    /// <summary>The largest count and the largest length that it accepts.</summary>
+    /// <summary>The largest argument count and argument length that the fast request parser accepts.</summary>
     public const int NumberMax = 999;
 
     private const uint LineEnd = '\r' | ('\n' << 8);
@@ -17,7 +17,7 @@ internal static class ShortRequestParser
     /// <summary>An empty argument takes this many bytes, and so does a header of three digits.</summary>
     private const int HeaderBytesMax = 6;
 
-    /// <summary>Adds such requests from <paramref name="start"/> on. Returns where the first other one begins, or the end.</summary>
+    /// <summary>Adds the short, complete requests from <paramref name="start"/> on to the batch. Returns the offset of the first byte that was not parsed.</summary>
     public static int Parse(ReadOnlySpan<byte> bytes, int start, RequestBatch batch)
     {
         while (true)
@@ -49,7 +49,7 @@ internal static class ShortRequestParser
         }
     }
 
-    /// <summary>Reads a type byte, a number and a line end; -1 if something else is there.</summary>
+    /// <summary>Reads a RESP header (type byte, number, line end) and returns the number; -1 if the bytes are anything else.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int ReadHeader(ReadOnlySpan<byte> bytes, ref int position, char type)
     {

@@ -5,13 +5,13 @@ namespace AkkaKv.Protocol;
 /// <summary>Formats doubles as Redis does since 7.2: with the fewest digits that read back as the same value.</summary>
 public static class ShortestDouble
 {
-    /// <summary>Bytes that are enough for any double.</summary>
+    /// <summary>A buffer size in bytes that fits the text of any double.</summary>
     public const int MaxLength = 32;
 
-    // Redis writes whole numbers up to this one with all their digits.
+    // The largest whole number that Redis writes with all its digits.
     private const double WholeMax = 1L << 62;
 
-    // Beyond these limits Redis uses an exponent.
+    // The limits on a number's zeros, beyond which Redis writes it with an exponent.
     private const int TrailingZerosMax = 7;
     private const int DecimalsMax = 6;
     private const int PlainMagnitudeMax = 3;

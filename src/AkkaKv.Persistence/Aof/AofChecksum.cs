@@ -27,7 +27,7 @@ public readonly record struct AofChecksum(long Length, uint Crc)
     /// <summary>Whether the bytes begin like a checksum line, valid or not.</summary>
     public static bool Begins(ReadOnlySpan<byte> bytes) => bytes.StartsWith(Prefix);
 
-    /// <summary>Reads a line, its end included. False: it is damaged, or was written at another offset.</summary>
+    /// <summary>Parses a checksum line, including its line end. Returns false if the line is damaged or was written at another file offset.</summary>
     public static bool TryRead(ReadOnlySpan<byte> line, long offset, out AofChecksum checksum)
     {
         checksum = default;
@@ -63,9 +63,9 @@ public readonly record struct AofChecksum(long Length, uint Crc)
         return new AofChecksum(length, ~crc);
     }
 
-    /// <summary>Writes the line; returns its length.</summary>
-    /// <param name="line">At least <see cref="LineLengthMax"/> bytes.</param>
-    /// <param name="offset">Where the line will be in its file.</param>
+    /// <summary>Writes the checksum line and returns its length.</summary>
+    /// <param name="line">The destination buffer, of at least <see cref="LineLengthMax"/> bytes.</param>
+    /// <param name="offset">The file offset at which the checksum line will be stored.</param>
     public int Write(Span<byte> line, long offset)
     {
         var check = ~BitOperations.Crc32C(BitOperations.Crc32C(BitOperations.Crc32C(uint.MaxValue, (ulong)offset), (ulong)Length), Crc);

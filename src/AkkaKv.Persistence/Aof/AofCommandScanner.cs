@@ -6,7 +6,7 @@ namespace AkkaKv.Persistence.Aof;
 /// <summary>The kind of item at a position in a file of commands.</summary>
 public enum AofItem
 {
-    /// <summary>A whole command.</summary>
+    /// <summary>A complete command in an append-only file.</summary>
     Command,
 
     /// <summary>A line that begins with #, such as a timestamp.</summary>
@@ -25,10 +25,10 @@ public static class AofCommandScanner
     /// <summary>The maximum length of a length line or an annotation, as in Redis.</summary>
     public const int LineMax = 128;
 
-    /// <summary>Looks at the next item.</summary>
-    /// <param name="bytes">The file from the item's first byte on, as far as it is read.</param>
-    /// <param name="length">The item's length, or, of an incomplete one, how many bytes it has at least.</param>
-    /// <exception cref="AofFormatException">The bytes do not begin a valid item.</exception>
+    /// <summary>Finds the kind and length of the next command or annotation in an append-only file.</summary>
+    /// <param name="bytes">The bytes read so far, starting at the next command or annotation.</param>
+    /// <param name="length">The length of the command or annotation in bytes; its minimum length if it is incomplete.</param>
+    /// <exception cref="AofFormatException">The bytes do not begin a valid command or annotation.</exception>
     public static AofItem Scan(ReadOnlySpan<byte> bytes, out long length)
     {
         var position = 0;
@@ -83,7 +83,7 @@ public static class AofCommandScanner
     /// <param name="rest">The file from the incomplete item on, or a prefix of that.</param>
     public static bool LooksTorn(ReadOnlySpan<byte> rest)
     {
-        // The item's own first line has no line end before it.
+        // Search for a later command. The incomplete command's own header does not match, because no line end precedes it.
         for (var at = rest.IndexOf("\r\n*"u8); at >= 0;)
         {
             rest = rest[(at + 2)..];

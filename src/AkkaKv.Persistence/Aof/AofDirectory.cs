@@ -6,13 +6,13 @@ namespace AkkaKv.Persistence.Aof;
 /// <summary>Where the commands go that are executed while a new base is written.</summary>
 public enum RewriteKind
 {
-    /// <summary>They go to an increment that is in the manifest.</summary>
+    /// <summary>Commands executed during the rewrite go to an increment that is in the manifest.</summary>
     Continued,
 
-    /// <summary>They go to a file that is in no manifest yet, because the existing files belong to another history.</summary>
+    /// <summary>Commands executed during the rewrite go to a file that is in no manifest yet, because the existing files belong to another history.</summary>
     Fresh,
 
-    /// <summary>They are not written, because <c>appendonly</c> is off.</summary>
+    /// <summary>Commands executed during the rewrite are not logged, because <c>appendonly</c> is off.</summary>
     BaseOnly,
 }
 
@@ -20,10 +20,10 @@ public enum RewriteKind
 /// The directory of an append-only file: its manifest, which is replaced as a whole and durably, and its files. Any thread may call it; one change is made at a
 /// time.
 /// </summary>
-/// <param name="disk">The disk.</param>
+/// <param name="disk">The disk that holds the append-only files.</param>
 /// <param name="nodeDirectory">The node's directory.</param>
-/// <param name="directoryName"><c>appenddirname</c>.</param>
-/// <param name="fileName"><c>appendfilename</c>.</param>
+/// <param name="directoryName">The name of the append-only directory (<c>appenddirname</c>).</param>
+/// <param name="fileName">The common prefix of the append-only file names (<c>appendfilename</c>).</param>
 public sealed class AofDirectory(IDisk disk, string nodeDirectory, string directoryName, string fileName)
 {
     private readonly string _nodeDirectory = Path.GetFullPath(nodeDirectory);
@@ -31,10 +31,10 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     private volatile AofManifest _manifest = AofManifest.Empty;
     private int _baseCount;
 
-    /// <summary>The path of the directory.</summary>
+    /// <summary>The full path of the append-only directory.</summary>
     public string DirectoryPath { get; } = Path.Combine(Path.GetFullPath(nodeDirectory), directoryName);
 
-    /// <summary>The names of the files.</summary>
+    /// <summary>The naming scheme of the manifest, base and increment files.</summary>
     public AofFileNames Names { get; } = new(fileName);
 
     /// <summary>The current manifest. Reading it does not wait for a manifest that is being written.</summary>
@@ -43,7 +43,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     /// <summary>The manifest's path.</summary>
     public string ManifestPath => PathOf(Names.Manifest);
 
-    /// <summary>The path of a file in the directory.</summary>
+    /// <summary>The path of a file in the append-only directory.</summary>
     public string PathOf(string name) => Path.Combine(DirectoryPath, name);
 
     /// <summary>
@@ -90,7 +90,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>The last increment, to be continued; a new one if there is none.</summary>
+    /// <summary>Opens the last increment file for appending, or creates one if there is none.</summary>
     /// <exception cref="IOException">The disk is full, or broken.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public IAofFile Continue()
@@ -105,8 +105,8 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     /// Begins a new increment for the stream that has been writing the last one. On failure the last increment stays the last. On a slow disk a stream may get
     /// here after it has ended and another base has begun. This then fails, because its commands must not follow that base.
     /// </summary>
-    /// <param name="last">The increment that the stream has written.</param>
-    /// <exception cref="IOException">The disk is full, or broken, or the last increment is another one.</exception>
+    /// <param name="last">The increment file that the caller has been appending to.</param>
+    /// <exception cref="IOException">The disk is full or broken, or <paramref name="last"/> is no longer the manifest's last increment.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public IAofFile BeginIncrement(AofFileInfo last)
     {
@@ -144,7 +144,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         $".{Interlocked.Increment(ref _baseCount)}{AofFileNames.UnfinishedBaseSuffix}",
         committed: () => Complete(kind));
 
-    /// <summary>Makes the complete, fsynced base the one to load, and deletes the files that it replaces.</summary>
+    /// <summary>Puts a complete, fsynced base file into the manifest, and deletes the files that it replaces.</summary>
     /// <exception cref="IOException">The disk is full, or broken; the manifest is as it was.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied; the manifest is as it was.</exception>
     private void Complete(RewriteKind kind)
@@ -176,7 +176,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>The sizes of the files to load, the last increment left out, in bytes.</summary>
+    /// <summary>The total size in bytes of the base and increment files, excluding the last increment.</summary>
     public long SizeWithoutLast()
     {
         var manifest = Manifest;
@@ -211,7 +211,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
             return;
         }
 
-        // A node fsyncs the other files before it adds them to the manifest, but an operator who copies them does not.
+        // Fsync the manifest's files: a node does so before it lists them, but an operator who copies them here does not.
         var last = _manifest.Increments is [.., var increment] ? increment : null;
         DurableFiles.Sync(disk, ManifestPath);
         foreach (var file in _manifest.Loaded.Where(file => file != last))
@@ -242,7 +242,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
             Persist(AofManifest.OfSingleFile(Names));
         }
 
-        // This also completes an earlier upgrade that was interrupted between the two steps.
+        // Move a pre-7 append-only file into the directory, also if an earlier upgrade was interrupted after it wrote the manifest.
         if (_manifest.Base?.Name == Names.Single && !disk.FileExists(PathOf(Names.Single)))
         {
             disk.Move(old, PathOf(Names.Single));

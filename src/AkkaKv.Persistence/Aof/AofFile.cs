@@ -2,7 +2,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>A file of commands on the disk.</summary>
+/// <summary>An increment of the append-only file: a file of logged commands on the disk.</summary>
 public sealed class AofFile : IAofFile
 {
     private readonly IDiskFile _file;

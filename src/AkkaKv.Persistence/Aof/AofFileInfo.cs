@@ -3,23 +3,23 @@ namespace AkkaKv.Persistence.Aof;
 /// <summary>The role of a file in the manifest.</summary>
 public enum AofFileKind
 {
-    /// <summary>All data as of one moment.</summary>
+    /// <summary>A base file: a snapshot of all data at one moment.</summary>
     Base,
 
-    /// <summary>The commands executed after the base.</summary>
+    /// <summary>An increment file: the commands executed after the base was taken.</summary>
     Increment,
 
-    /// <summary>Not needed any more; to be deleted.</summary>
+    /// <summary>An obsolete base or increment file that is to be deleted.</summary>
     History,
 }
 
-/// <summary>One line of a manifest.</summary>
+/// <summary>One line of the append-only file's manifest, which describes one file.</summary>
 /// <param name="Name">The file's name, without a path.</param>
 /// <param name="Sequence">The file's number, from 1. Increments are loaded in this order.</param>
-/// <param name="Kind">The file's role.</param>
+/// <param name="Kind">Whether the file is a base, an increment or history.</param>
 public sealed record AofFileInfo(string Name, long Sequence, AofFileKind Kind)
 {
-    /// <summary>The kind's letter in the manifest.</summary>
+    /// <summary>The letter for the file's kind in the manifest: b, i or h.</summary>
     public char Letter => Kind switch
     {
         AofFileKind.Base => 'b',

@@ -3,19 +3,19 @@ using System.Globalization;
 namespace AkkaKv.Persistence.Aof;
 
 /// <summary>The names of the files of an append-only file, as Redis 7 forms them.</summary>
-/// <param name="baseName"><c>appendfilename</c>.</param>
+/// <param name="baseName">The common prefix of the file names (<c>appendfilename</c>).</param>
 public sealed class AofFileNames(string baseName)
 {
     /// <summary>The name prefix of unfinished files, which are never in a manifest.</summary>
     public const string TemporaryPrefix = "temp-";
 
-    /// <summary>The name of the manifest.</summary>
+    /// <summary>The file name of the append-only file's manifest.</summary>
     public string Manifest => $"{baseName}.manifest";
 
     /// <summary>The name of the manifest while it is being written.</summary>
     public string TemporaryManifest => TemporaryPrefix + Manifest;
 
-    /// <summary>The one file in which Redis before 7 kept everything.</summary>
+    /// <summary>The name of the single append-only file that Redis used before version 7.</summary>
     public string Single => baseName;
 
     /// <summary>The name of a base, which is an RDB snapshot.</summary>

@@ -10,34 +10,34 @@ namespace AkkaKv.Persistence.Aof;
 /// <remarks>The format and its rules are Redis 7's: a line per file, <c>file NAME seq NUMBER type b|i|h</c>, lines that begin with # are remarks.</remarks>
 public sealed record AofManifest
 {
-    /// <summary>The longest line that Redis reads, with its end.</summary>
+    /// <summary>The longest manifest line that Redis reads, including its line end.</summary>
     public const int LineMax = 1024;
 
-    /// <summary>A manifest of no files.</summary>
+    /// <summary>A manifest that lists no files.</summary>
     public static AofManifest Empty { get; } = new();
 
-    /// <summary>The base; null: the increments begin with no data.</summary>
+    /// <summary>The base file; null if the increments start from an empty data set.</summary>
     public AofFileInfo? Base { get; private init; }
 
     /// <summary>The increments in the order in which they are loaded.</summary>
     public IReadOnlyList<AofFileInfo> Increments { get; private init; } = [];
 
-    /// <summary>Files that are to be deleted.</summary>
+    /// <summary>Obsolete base and increment files that are to be deleted.</summary>
     public IReadOnlyList<AofFileInfo> History { get; private init; } = [];
 
-    /// <summary>The sequence number of the last base that there was.</summary>
+    /// <summary>The highest sequence number ever given to a base file.</summary>
     public long LastBaseSequence { get; private init; }
 
-    /// <summary>The sequence number of the last increment that there was.</summary>
+    /// <summary>The highest sequence number ever given to an increment file.</summary>
     public long LastIncrementSequence { get; private init; }
 
-    /// <summary>Whether there is nothing to load.</summary>
+    /// <summary>Whether the manifest lists neither a base nor an increment.</summary>
     public bool IsEmpty => Base is null && Increments.Count == 0;
 
-    /// <summary>The files to load, in order.</summary>
+    /// <summary>The base and increment files, in loading order.</summary>
     public IEnumerable<AofFileInfo> Loaded => Base is { } first ? Increments.Prepend(first) : Increments;
 
-    /// <summary>With one more increment at the end.</summary>
+    /// <summary>Returns a copy of the manifest with one more increment at the end.</summary>
     public AofManifest WithIncrement(AofFileNames names)
     {
         var sequence = LastIncrementSequence + 1;
@@ -48,13 +48,13 @@ public sealed record AofManifest
         };
     }
 
-    /// <summary>With a new base that replaces the old base and all increments but the last. The replaced files become history.</summary>
+    /// <summary>Returns a manifest whose new base replaces the old base and all increments but the last. The replaced files become history.</summary>
     public AofManifest WithBase(AofFileNames names) => WithBase(names, Increments.Count == 0 ? [] : [Increments[^1]]);
 
-    /// <summary>With a new base and a new increment. All existing files become history.</summary>
+    /// <summary>Returns a manifest with a new base and a new increment. All existing files become history.</summary>
     public AofManifest WithBaseAndIncrement(AofFileNames names) => WithIncrement(names).WithBase(names);
 
-    /// <summary>With a new base and no increment. All existing files become history.</summary>
+    /// <summary>Returns a manifest with a new base and no increment. All existing files become history.</summary>
     public AofManifest WithBaseOnly(AofFileNames names) => WithBase(names, []);
 
     /// <summary>
@@ -68,7 +68,7 @@ public sealed record AofManifest
         LastIncrementSequence = failed.LastIncrementSequence,
     };
 
-    /// <summary>Without the files that are to be deleted.</summary>
+    /// <summary>Returns a copy of the manifest without its obsolete (history) files.</summary>
     public AofManifest WithoutHistory() => this with { History = [] };
 
     /// <summary>The manifest of the one file that Redis before 7 wrote, which becomes the base under its old name.</summary>
@@ -131,7 +131,7 @@ public sealed record AofManifest
         };
     }
 
-    /// <summary>The text of the file, in Redis's order.</summary>
+    /// <summary>Formats the manifest as text, with its lines in Redis's order.</summary>
     public string ToText()
     {
         var text = new StringBuilder();
@@ -143,9 +143,7 @@ public sealed record AofManifest
         return text.ToString();
     }
 
-    /// <summary>
-    /// The bytes of the file: a checksum line, then the text. One flipped bit would otherwise turn an increment (i) into history (h), which is deleted.
-    /// </summary>
+    /// <summary>The bytes of the manifest file: a checksum line, then the text. Without the checksum one flipped bit could turn an increment (i) into history (h), which is deleted.</summary>
     public byte[] ToBytes()
     {
         var text = Encoding.UTF8.GetBytes(ToText());

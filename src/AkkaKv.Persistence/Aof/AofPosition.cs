@@ -9,18 +9,18 @@ namespace AkkaKv.Persistence.Aof;
 /// </summary>
 /// <param name="History">The replication id, 40 hexadecimal digits.</param>
 /// <param name="Offset">The replication offset.</param>
-/// <param name="Database">The database that the stream has selected.</param>
+/// <param name="Database">The database that the replication stream has selected.</param>
 public readonly record struct AofPosition(string History, long Offset, int Database)
 {
-    /// <summary>The maximum length of a position line.</summary>
+    /// <summary>The maximum length of a replication position line in the append-only file.</summary>
     public const int LineLengthMax = 96;
 
     private static ReadOnlySpan<byte> Whole => "#PLACE:"u8;
 
     private static ReadOnlySpan<byte> Short => "#AT:"u8;
 
-    /// <summary>Writes the line; returns its length.</summary>
-    /// <param name="line">At least <see cref="LineLengthMax"/> bytes.</param>
+    /// <summary>Writes the replication position as an annotation line and returns its length.</summary>
+    /// <param name="line">The destination buffer, of at least <see cref="LineLengthMax"/> bytes.</param>
     /// <param name="isShort">Whether to omit the replication id and the database, which equal those of the previous line.</param>
     public int Write(Span<byte> line, bool isShort)
     {
@@ -42,9 +42,9 @@ public readonly record struct AofPosition(string History, long Offset, int Datab
     }
 
     /// <summary>Parses an annotation, including its line end. Returns false if it is not a replication position.</summary>
-    /// <param name="line">The line.</param>
+    /// <param name="line">The annotation line to parse.</param>
     /// <param name="before">The previous position, which supplies the fields that a short line omits.</param>
-    /// <param name="position">The parsed position.</param>
+    /// <param name="position">The parsed replication position.</param>
     public static bool TryRead(ReadOnlySpan<byte> line, AofPosition? before, out AofPosition position)
     {
         position = default;

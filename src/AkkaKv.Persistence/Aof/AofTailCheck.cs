@@ -10,9 +10,9 @@ public static class AofTailCheck
     /// <summary>
     /// Whether the file has zeros where a checksummed block should be. A block that is merely truncated may end in zeros that belong to its values.
     /// </summary>
-    /// <param name="file">The increment.</param>
-    /// <param name="offset">Where its last whole block ends; less than its size.</param>
-    /// <exception cref="IOException">The disk is broken.</exception>
+    /// <param name="file">The increment file to examine.</param>
+    /// <param name="offset">The offset at which the file's last complete block ends; less than the file's size.</param>
+    /// <exception cref="IOException">The disk reported an I/O error.</exception>
     public static bool IsZeroed(IDiskFile file, long offset)
     {
         if (TornBlock.IsAt(file, offset))

@@ -3,13 +3,13 @@ namespace AkkaKv.Persistence.Aof;
 /// <summary>The next step of the append-only file's writer.</summary>
 public enum AofStep
 {
-    /// <summary>Write the pending bytes.</summary>
+    /// <summary>Write the pending bytes to the append-only file.</summary>
     Write,
 
-    /// <summary>Fsync the written bytes.</summary>
+    /// <summary>Fsync the bytes written to the append-only file.</summary>
     Fsync,
 
-    /// <summary>Wait for new bytes or for the timeout.</summary>
+    /// <summary>The writer waits for new bytes or for its timeout.</summary>
     Wait,
 }
 
@@ -21,7 +21,7 @@ public sealed class AofWriteSchedule
     /// <summary>How long bytes are batched before they are written, unless a caller waits for them or they reach <see cref="GatherBytesMax"/>.</summary>
     public const long GatherMs = 5;
 
-    /// <summary>A batch of this size is written at once.</summary>
+    /// <summary>Pending bytes are written without further delay once they reach this size.</summary>
     public const long GatherBytesMax = 256 * 1024;
 
     /// <summary>The delay before a failed write or fsync is retried.</summary>
@@ -46,10 +46,10 @@ public sealed class AofWriteSchedule
     /// <summary>An fsync runs in the background; only one runs at a time.</summary>
     public bool IsFsyncing { get; set; }
 
-    /// <summary>Chooses the writer's next step.</summary>
-    /// <param name="nowMs">The time.</param>
-    /// <param name="waitingBytes">Bytes that are not written yet.</param>
-    /// <param name="hasUnsynced">Whether something is written that was not fsynced.</param>
+    /// <summary>Chooses whether the append-only file's writer writes, fsyncs or waits next.</summary>
+    /// <param name="nowMs">The current monotonic time in milliseconds.</param>
+    /// <param name="waitingBytes">The number of bytes that wait to be written to the file.</param>
+    /// <param name="hasUnsynced">Whether bytes have been written to the file but not yet fsynced.</param>
     /// <param name="isUrgent">Whether everything must be fsynced as soon as possible, for example for a pending order or a flush.</param>
     /// <param name="waitMs">With <see cref="AofStep.Wait"/>, the longest wait; -1: until new bytes arrive.</param>
     public AofStep Next(long nowMs, long waitingBytes, bool hasUnsynced, bool isUrgent, out long waitMs)
@@ -61,7 +61,7 @@ public sealed class AofWriteSchedule
             return AofStep.Wait;
         }
 
-        // With always, only the last block may be unsynced: that is how a start tells an interrupted write from damage.
+        // With appendfsync always, only the last block may be unsynced: that is how recovery tells an interrupted write from damage.
         var isAlways = Policy == FsyncPolicy.Always && !IsFsyncSuspended;
         if (isAlways && hasUnsynced && !IsFsyncing)
         {
@@ -93,20 +93,20 @@ public sealed class AofWriteSchedule
         return AofStep.Wait;
     }
 
-    /// <summary>Something was written.</summary>
+    /// <summary>Records that pending bytes were written to the append-only file.</summary>
     public void Wrote(long nowMs)
     {
         _writeFrom = nowMs + GatherMs;
         _retryFrom = 0;
     }
 
-    /// <summary>All written bytes have been fsynced.</summary>
+    /// <summary>Records that all written bytes have been fsynced.</summary>
     public void Fsynced(long nowMs)
     {
         _fsyncFrom = nowMs + FsyncEveryMs;
         _retryFrom = 0;
     }
 
-    /// <summary>Writing or an fsync has failed.</summary>
+    /// <summary>Records a failed write or fsync, which delays the next attempt.</summary>
     public void Failed(long nowMs) => _retryFrom = nowMs + RetryMs;
 }

@@ -3,10 +3,10 @@ namespace AkkaKv.Persistence.Aof;
 /// <summary><c>appendfsync</c>: when the append-only file is fsynced.</summary>
 public enum FsyncPolicy
 {
-    /// <summary>Once a second.</summary>
+    /// <summary>Fsync the append-only file once a second.</summary>
     EverySecond,
 
-    /// <summary>Before any reply is sent.</summary>
+    /// <summary>Fsync the append-only file before any reply is sent.</summary>
     Always,
 
     /// <summary>No explicit fsync: the operating system flushes the file when it chooses.</summary>

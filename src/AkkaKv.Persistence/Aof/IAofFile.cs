@@ -6,18 +6,18 @@ public interface IAofFile : IDisposable
     /// <summary>The file's path, for messages.</summary>
     string FilePath { get; }
 
-    /// <summary>The length in bytes, up to the end of the last complete write. Safe from any thread.</summary>
+    /// <summary>The file's length in bytes, up to the end of the last complete write. Safe to read from any thread.</summary>
     long Length { get; }
 
     /// <summary>Appends bytes. After an error the file is unchanged: no part of <paramref name="bytes"/> stays in it.</summary>
     /// <exception cref="IOException">The disk is full, or broken.</exception>
     void Write(ReadOnlySpan<byte> bytes);
 
-    /// <summary>When this returns, everything written survives a loss of power.</summary>
-    /// <exception cref="IOException">The disk is broken.</exception>
+    /// <summary>Fsyncs the file, so that everything written survives a loss of power.</summary>
+    /// <exception cref="IOException">The disk reported an I/O error.</exception>
     void Fsync();
 
     /// <summary>Truncates the file to <paramref name="length"/> bytes.</summary>
-    /// <exception cref="IOException">The disk is broken.</exception>
+    /// <exception cref="IOException">The disk reported an I/O error.</exception>
     void Truncate(long length);
 }

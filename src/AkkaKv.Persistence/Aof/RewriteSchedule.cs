@@ -18,26 +18,26 @@ public sealed class RewriteSchedule
     private long _delayMs;
     private long _notBefore = long.MinValue;
 
-    /// <summary><c>auto-aof-rewrite-percentage</c>; 0: never.</summary>
+    /// <summary>The growth in percent that triggers a rewrite (<c>auto-aof-rewrite-percentage</c>); 0 disables automatic rewrites.</summary>
     public long Percentage { get; set; } = 100;
 
     /// <summary><c>auto-aof-rewrite-min-size</c> in bytes.</summary>
     public long MinSize { get; set; } = 64 * 1024 * 1024;
 
-    /// <summary>A rewrite is wanted as soon as it can begin.</summary>
+    /// <summary>Whether a rewrite of the append-only file has been requested and should begin as soon as possible.</summary>
     public bool IsScheduled { get; set; }
 
-    /// <summary>Rewrites that failed since the last one that did not.</summary>
+    /// <summary>The number of rewrites that have failed since the last successful one.</summary>
     public int ConsecutiveFailures { get; private set; }
 
     /// <summary>Whether a rewrite should begin now, if nothing else is being saved.</summary>
-    /// <param name="nowMs">The time.</param>
-    /// <param name="currentSize">The size of all files in bytes.</param>
-    /// <param name="baseSize">The size after the last rewrite, or at the start.</param>
+    /// <param name="nowMs">The current monotonic time in milliseconds.</param>
+    /// <param name="currentSize">The current total size of the append-only files, in bytes.</param>
+    /// <param name="baseSize">The size of the append-only files after the last rewrite, or at startup.</param>
     public bool IsDue(long nowMs, long currentSize, long baseSize) =>
         nowMs >= _notBefore && (IsScheduled || HasGrown(currentSize, baseSize));
 
-    /// <summary>A rewrite has succeeded.</summary>
+    /// <summary>Records a successful rewrite of the append-only file.</summary>
     public void Succeeded()
     {
         ConsecutiveFailures = 0;
@@ -45,9 +45,9 @@ public sealed class RewriteSchedule
         _notBefore = long.MinValue;
     }
 
-    /// <summary>A rewrite has failed.</summary>
-    /// <param name="nowMs">The time.</param>
-    /// <param name="incrementCount">Increments in the manifest now.</param>
+    /// <summary>Records a failed rewrite of the append-only file, which delays the next attempt.</summary>
+    /// <param name="nowMs">The current monotonic time in milliseconds.</param>
+    /// <param name="incrementCount">The number of increment files now in the manifest.</param>
     public void Failed(long nowMs, int incrementCount)
     {
         ConsecutiveFailures++;

@@ -20,10 +20,10 @@ public static class TornBlock
     /// <summary>The polynomial of CRC-32C, with its bits reversed.</summary>
     private const uint Polynomial = 0x82F63B78;
 
-    /// <summary>Whether the file's last block begins at an offset and lacks a sector.</summary>
-    /// <param name="file">The increment.</param>
-    /// <param name="offset">Where a checksum line should begin.</param>
-    /// <exception cref="IOException">The disk is broken.</exception>
+    /// <summary>Whether the block at the given offset is the file's last, and has a sector that was never written.</summary>
+    /// <param name="file">The increment file to examine.</param>
+    /// <param name="offset">The file offset at which a checksum line should begin.</param>
+    /// <exception cref="IOException">The disk reported an I/O error.</exception>
     public static bool IsAt(IDiskFile file, long offset)
     {
         var start = Read(file, offset, new byte[AofChecksum.LineLengthMax]);
@@ -45,7 +45,7 @@ public static class TornBlock
             hasZeroSector |= at % SectorLength == 0 && !sector.ContainsAnyExcept((byte)0);
         }
 
-        // The zeros may be part of a value, and the damage elsewhere.
+        // A zeroed sector may be part of a value, so a checksum that is off by a single flipped bit counts as damage, not as a torn write.
         return hasZeroSector && actual != expected && !DifferByOneBit(actual, expected);
     }
 
@@ -65,7 +65,7 @@ public static class TornBlock
         return false;
     }
 
-    /// <summary>Whether the sector in which the line begins is missing, or the next one, in which it would end.</summary>
+    /// <summary>Whether the disk sector in which the checksum line begins is missing, or the next sector, in which it would end.</summary>
     private static bool LacksLine(IDiskFile file, long offset, ReadOnlySpan<byte> start)
     {
         var present = start.IndexOf((byte)0);

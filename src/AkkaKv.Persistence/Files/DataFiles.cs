@@ -9,14 +9,14 @@ namespace AkkaKv.Persistence.Files;
 /// The data files of a node as one set, which can be kept aside before it is overwritten. A kept set has the layout of a node's directory, so a server can be
 /// started on a copy of it.
 /// </summary>
-/// <param name="disk">The disk.</param>
+/// <param name="disk">The disk that holds the data files.</param>
 /// <param name="nodeDirectory">The node's directory.</param>
-/// <param name="rdbPath">The RDB file.</param>
-/// <param name="appendDirectoryName"><c>appenddirname</c>.</param>
-/// <param name="appendFileName"><c>appendfilename</c>.</param>
+/// <param name="rdbPath">The path of the node's RDB file.</param>
+/// <param name="appendDirectoryName">The name of the append-only directory (<c>appenddirname</c>).</param>
+/// <param name="appendFileName">The common prefix of the append-only file names (<c>appendfilename</c>).</param>
 public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, string appendDirectoryName, string appendFileName)
 {
-    /// <summary>The directory, in the node's, that holds one directory for each kept set. The product never deletes a set.</summary>
+    /// <summary>The name of the node's subdirectory that holds one directory for each preserved set of data files. The product never deletes a set.</summary>
     public const string KeptName = "kept";
 
     private const string QuorumName = "quorum.json";
@@ -30,8 +30,8 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
     /// <summary>
     /// Keeps the files in a new directory, by hard links where the file system has them. Returns that directory, or null if the node has no data files.
     /// </summary>
-    /// <param name="reason">The reason, which is stored with the files.</param>
-    /// <param name="now">The time, which names the directory.</param>
+    /// <param name="reason">Why the data files are preserved; the text is stored with them.</param>
+    /// <param name="now">The current time, after which the new directory is named.</param>
     /// <param name="keepsAppending">Whether the last increment will grow by commands that the kept set must not get: it is copied then.</param>
     /// <exception cref="IOException">The files could not be kept. The node's own files are untouched.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>

@@ -19,7 +19,7 @@ public static class DurableFiles
     /// <summary>Syncs a file that the caller does not have open.</summary>
     public static void Sync(IDisk disk, string path)
     {
-        // Only Windows needs write access for this, and a backup may be read-only.
+        // Only Windows needs write access to fsync a file, and a backup may be read-only.
         using var file = disk.Open(
             path, FileMode.Open, OperatingSystem.IsWindows() ? FileAccess.Write : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         file.Sync();
@@ -34,7 +34,7 @@ public static class DurableFiles
         }
         catch (IOException)
         {
-            // Linux now marks the pages as clean, so the next start's fsync would succeed without writing them.
+            // After a failed fsync Linux marks the pages as clean, so the next start's fsync would succeed without writing them.
             WriteAgain(file);
             throw;
         }
@@ -104,7 +104,7 @@ public static class DurableFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // A leftover only takes space.
+            // Ignore the failure: an undeleted file only takes space.
         }
     }
 

@@ -6,10 +6,10 @@ using AkkaKv.Platform;
 namespace AkkaKv.Persistence.Files;
 
 /// <summary>Reads an RDB file into memory and writes its data for a server of another dialect.</summary>
-/// <remarks>The result has no replication history: the other server must not continue ours with data in its own forms.</remarks>
-/// <param name="disk">The disk.</param>
-/// <param name="clock">Gives the time of the new file.</param>
-/// <param name="workers">Frees the memory.</param>
+/// <remarks>The converted file has no replication history: the other server must not continue ours with data in its own forms.</remarks>
+/// <param name="disk">The disk that holds the source and target files.</param>
+/// <param name="clock">Supplies the creation time of the converted file.</param>
+/// <param name="workers">The worker threads that free the loaded data.</param>
 /// <param name="databaseCount">How many databases the file may have.</param>
 public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, int databaseCount)
 {
@@ -18,10 +18,10 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
     /// <summary>Whether search indexes and other data of a search module are left out. Otherwise a file with them is refused.</summary>
     public bool DropsIndexes { get; init; }
 
-    /// <summary>Converts; returns why it cannot, or null. The target is written only if it does not exist and the dialect holds every key.</summary>
-    /// <param name="source">An RDB file.</param>
+    /// <summary>Converts an RDB file. Returns null on success, or the reason for the failure. The target is written only if it does not exist and the dialect supports every key.</summary>
+    /// <param name="source">The path of the RDB file to convert.</param>
     /// <param name="target">The new RDB file, or the new directory of an append-only file.</param>
-    /// <param name="dialect">The server that is to load it.</param>
+    /// <param name="dialect">The kind of server that will load the converted file.</param>
     /// <param name="appendFileName">For an append-only file, that server's <c>appendfilename</c>; null for an RDB file.</param>
     public string? Convert(string source, string target, Dialect dialect, string? appendFileName)
     {

@@ -8,14 +8,14 @@ namespace AkkaKv.Persistence.Files;
 /// A node's RDB file. A new file is written under a temporary name and replaces the old one when it is complete and fsynced, so there is a complete file at
 /// every moment.
 /// </summary>
-/// <param name="disk">The disk.</param>
+/// <param name="disk">The disk that holds the RDB file.</param>
 /// <param name="directory">The node's directory.</param>
-/// <param name="name"><c>dbfilename</c>.</param>
+/// <param name="name">The name of the RDB file (<c>dbfilename</c>).</param>
 /// <param name="suffix">The suffix of a new file's name until the file is complete.</param>
 /// <param name="committed">Called after the new file has replaced the old one. May throw the same exceptions as <see cref="Commit"/>.</param>
 public sealed class RdbFile(IDisk disk, string directory, string name, string suffix, Action? committed = null)
 {
-    /// <summary>Syncing along the way keeps the last fsync short.</summary>
+    /// <summary>The RDB file is fsynced after each run of this many bytes, which keeps the final fsync short.</summary>
     private const long SyncEveryBytes = 32 * 1024 * 1024;
 
     private IDiskFile? _temporary;
@@ -25,10 +25,10 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
     /// <summary>The path of the RDB file.</summary>
     public string FilePath { get; } = Path.Combine(Path.GetFullPath(directory), name);
 
-    /// <summary>The path of the new file. It need not be unique, because only one process uses the directory.</summary>
+    /// <summary>The temporary path of the RDB file being written. It need not be unique, because only one process uses the directory.</summary>
     private string TemporaryPath => FilePath + suffix;
 
-    /// <summary>Begins a new file.</summary>
+    /// <summary>Creates the temporary file for a new RDB.</summary>
     /// <exception cref="IOException">The file cannot be created.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public void Begin()
@@ -39,7 +39,7 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         _unsynced = 0;
     }
 
-    /// <summary>Writes to the new file.</summary>
+    /// <summary>Appends bytes to the temporary RDB file.</summary>
     /// <exception cref="IOException">The disk is full, or broken.</exception>
     public void Write(ReadOnlySpan<byte> bytes)
     {
@@ -59,7 +59,7 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
     /// Writes <see cref="RdbWriter.NewestFormatVersion"/> into the header of the complete new file, whose values need it, so that older servers refuse the file
     /// before they load anything.
     /// </summary>
-    /// <exception cref="IOException">The disk is broken.</exception>
+    /// <exception cref="IOException">The disk reported an I/O error.</exception>
     public void RaiseVersion()
     {
         Span<byte> stored = stackalloc byte[sizeof(ulong)];
@@ -71,7 +71,7 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
 
         _temporary.Write(RdbWriter.NewestHeader, 0);
 
-        // Zero stands for no checksum.
+        // A stored checksum of zero means that none was computed.
         var checksum = BinaryPrimitives.ReadUInt64LittleEndian(stored);
         if (checksum == 0)
         {
@@ -83,8 +83,8 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
     }
 
     /// <summary>Commits the complete new file. When this returns, it has replaced the old one and survives a loss of power.</summary>
-    /// <exception cref="IOException">The old file is still there.</exception>
-    /// <exception cref="UnauthorizedAccessException">The old file is still there.</exception>
+    /// <exception cref="IOException">The commit failed; the old RDB file is still there.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied; the old RDB file is still there.</exception>
     public void Commit()
     {
         _temporary!.Sync();
@@ -121,7 +121,7 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         Commit();
     }
 
-    /// <summary>Deletes the new file, if it exists.</summary>
+    /// <summary>Deletes the temporary RDB file, if it exists.</summary>
     public void Discard()
     {
         _temporary?.Dispose();

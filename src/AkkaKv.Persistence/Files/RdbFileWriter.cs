@@ -7,10 +7,10 @@ namespace AkkaKv.Persistence.Files;
 /// Writes an RDB to its file on a worker, from pieces that the keyspace makes. The queue is bounded: when the disk is slower than the keyspace, the keyspace
 /// stops making pieces.
 /// </summary>
-/// <param name="workers">Starts the worker.</param>
-/// <param name="file">The file.</param>
+/// <param name="workers">Runs the writer on a worker thread.</param>
+/// <param name="file">The RDB file to write.</param>
 /// <param name="wantMore">Called on the worker when the queue has room again, after <see cref="Add"/> has found it full.</param>
-/// <param name="finished">Called on the worker at the end, with what went wrong or null.</param>
+/// <param name="finished">Called on the worker thread when writing ends, with the error or null.</param>
 public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMore, Action<string?> finished)
 {
     private const long WaitingBytesMax = 16 * 1024 * 1024;
@@ -25,17 +25,17 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
     private bool _isCancelled;
     private bool _needsNewestVersion;
 
-    /// <summary>Starts writing.</summary>
+    /// <summary>Starts the worker that writes the RDB file.</summary>
     public void Start()
     {
         _worker = workers.StartWorker("rdb-writer", Step);
         _worker.Wake();
     }
 
-    /// <summary>Takes over the next piece. Returns false if the queue is full: the caller then waits until more is wanted.</summary>
-    /// <param name="piece">The piece.</param>
-    /// <param name="isLast">Whether it ends the file.</param>
-    /// <param name="needsNewestVersion">See <see cref="SnapshotDump.NeedsNewestVersion"/>.</param>
+    /// <summary>Queues the next piece of the RDB and takes ownership of it. Returns false if the queue is full: the caller then waits until more is wanted.</summary>
+    /// <param name="piece">The next bytes of the RDB.</param>
+    /// <param name="isLast">Whether this piece is the last of the RDB file.</param>
+    /// <param name="needsNewestVersion">Whether the RDB's values need the newest format version; see <see cref="SnapshotDump.NeedsNewestVersion"/>.</param>
     public bool Add(OutputBuffer piece, bool isLast, bool needsNewestVersion = false)
     {
         lock (_gate)
@@ -49,7 +49,7 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
         }
     }
 
-    /// <summary>Gives up the file. No more pieces come.</summary>
+    /// <summary>Cancels the writing of the RDB file. No more pieces may be added.</summary>
     public void Cancel()
     {
         lock (_gate)

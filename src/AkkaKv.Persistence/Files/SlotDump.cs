@@ -11,11 +11,11 @@ namespace AkkaKv.Persistence.Files;
 /// Writes selected keys of a snapshot, piece by piece, as commands that recreate them on another server. Like <see cref="SnapshotDump"/> it is used on the
 /// keyspace's turn, and requests are executed between two pieces.
 /// </summary>
-/// <param name="snapshot">All keys, at one moment.</param>
+/// <param name="snapshot">A point-in-time snapshot of all keys.</param>
 /// <param name="isWanted">Selects the keys to write.</param>
 /// <param name="nowMs">The time in Unix milliseconds. Keys that had expired by then are left out.</param>
-/// <param name="clock">Limits the time of a piece.</param>
-/// <param name="workers">Frees the snapshot.</param>
+/// <param name="clock">The clock that limits the time spent on each piece of output.</param>
+/// <param name="workers">The worker threads that free the snapshot.</param>
 public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bool> isWanted, long nowMs, IClock clock, IWorkers workers)
 {
     private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(1);
@@ -36,10 +36,10 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     /// <summary>Whether all keys have been written.</summary>
     public bool IsComplete { get; private set; }
 
-    /// <summary>Keys written so far.</summary>
+    /// <summary>The number of keys written so far.</summary>
     public long KeyCount { get; private set; }
 
-    /// <summary>Commands written so far.</summary>
+    /// <summary>The number of commands written so far.</summary>
     public long CommandCount => _commands?.Count ?? 0;
 
     /// <summary>Writes keys for about a millisecond and returns the piece, which may be empty.</summary>
@@ -63,7 +63,7 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
         return piece;
     }
 
-    /// <summary>Abandons the rest, so that the snapshot preserves no more old values. <see cref="Clear"/> finishes the cleanup.</summary>
+    /// <summary>Abandons the unwritten keys, so that the snapshot preserves no more old values. <see cref="Clear"/> finishes the cleanup.</summary>
     public void Abandon() => snapshot.Abandon();
 
     /// <summary>Runs one slice of the cleanup of an abandoned or completed snapshot. Returns true when it is done and its memory is being freed.</summary>

@@ -12,10 +12,10 @@ namespace AkkaKv.Persistence.Files;
 /// </summary>
 public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, RdbFormat format, IClock clock, IWorkers workers)
 {
-    /// <summary>How long the keyspace may be held up at a time; one very long value may take longer.</summary>
+    /// <summary>How long writing one piece of the RDB may block the keyspace; one very long value may take longer.</summary>
     private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(0.5);
 
-    /// <summary>A piece ends early when it reaches this size.</summary>
+    /// <summary>A piece of the RDB ends early when it reaches this size.</summary>
     private const int PieceBytesMax = 1024 * 1024;
 
     /// <summary>The number of bytes, or steps of an abandoned snapshot, between two checks of the clock.</summary>
@@ -25,10 +25,10 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     private readonly OutputBuffer _output = new();
     private StoreDump? _dump;
 
-    /// <summary>True once the end of the RDB is in a piece.</summary>
+    /// <summary>Whether the last piece of the RDB has been produced.</summary>
     public bool IsComplete => _dump is { IsFinished: true };
 
-    /// <summary>Keys written so far.</summary>
+    /// <summary>The number of keys written to the RDB so far.</summary>
     public long KeyCount => _dump?.KeyCount ?? 0;
 
     /// <inheritdoc cref="StoreDump.NewerKeys"/>
@@ -37,17 +37,17 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     /// <summary>Whether the written values need <see cref="RdbWriter.NewestFormatVersion"/>, which was not known when the header was written.</summary>
     public bool NeedsNewestVersion => _dump is not null && _dump.HasWritten(ValueFeature.StreamState);
 
-    /// <summary>Keys of the snapshot.</summary>
+    /// <summary>The total number of keys in the snapshot.</summary>
     public long KeysTotal { get; } = snapshot.KeysTotal;
 
-    /// <summary>Writes the next piece: for half a millisecond, or to full size if the caller may block the keyspace.</summary>
+    /// <summary>Writes the next piece of the RDB: for half a millisecond, or to full size if the caller may block the keyspace.</summary>
     public OutputBuffer WritePiece(bool isUrgent = false)
     {
         _dump ??= new StoreDump(snapshot, _output, preamble, format);
         var start = clock.Nanoseconds;
         while (!_dump.Continue(BytesPerClockCheck) && _output.Length < PieceBytesMax && (isUrgent || clock.Since(start) < SliceTime))
         {
-            // The condition does the work.
+            // The loop's condition writes the piece, so its body is empty.
         }
 
         var piece = new OutputBuffer();
@@ -55,7 +55,7 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
         return piece;
     }
 
-    /// <summary>Abandons the rest, so that the snapshot preserves no more old values. <see cref="Clear"/> finishes the cleanup.</summary>
+    /// <summary>Abandons the rest of the RDB, so that the snapshot preserves no more old values. <see cref="Clear"/> finishes the cleanup.</summary>
     public void Abandon() => snapshot.Abandon();
 
     /// <summary>Runs one slice of the cleanup of an abandoned or completed snapshot. Returns true when it is done and its memory is being freed.</summary>
@@ -75,7 +75,7 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
             }
         }
 
-        // Free it on a worker, because it may hold large databases that were flushed meanwhile.
+        // Free the snapshot on a worker, because it may hold large databases that were flushed meanwhile.
         workers.Run(snapshot.Dispose);
         return true;
     }

@@ -4,23 +4,23 @@ namespace AkkaKv.Persistence.Files;
 
 /// <summary>A small file in a process's directory that is always read and replaced as a whole.</summary>
 /// <remarks>A failure is an <see cref="IOException"/> or an <see cref="UnauthorizedAccessException"/>.</remarks>
-/// <param name="disk">The disk.</param>
-/// <param name="directory">The directory. The first write creates it if it is missing.</param>
-/// <param name="name">The file's name.</param>
+/// <param name="disk">The disk that holds the state file.</param>
+/// <param name="directory">The state file's directory. The first write creates it if it is missing.</param>
+/// <param name="name">The state file's name.</param>
 public sealed class StateFile(IDisk disk, string directory, string name)
 {
     private bool _isDirectoryDurable;
 
-    /// <summary>The path of the file.</summary>
+    /// <summary>The path of the state file.</summary>
     public string FilePath { get; } = Path.Combine(directory, name);
 
-    /// <summary>Whether the file exists.</summary>
+    /// <summary>Whether the state file exists.</summary>
     public bool Exists => disk.FileExists(FilePath);
 
-    /// <summary>The content, or null if there is no file.</summary>
+    /// <summary>Reads the whole state file; null if it does not exist.</summary>
     public byte[]? Read() => Exists ? disk.ReadAllBytes(FilePath) : null;
 
-    /// <summary>Replaces the content atomically. When this returns, the new content survives a loss of power.</summary>
+    /// <summary>Replaces the state file's content atomically. When this returns, the new content survives a loss of power.</summary>
     public void Write(ReadOnlySpan<byte> bytes)
     {
         EnsureDirectory();

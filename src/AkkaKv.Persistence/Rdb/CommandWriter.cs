@@ -21,7 +21,7 @@ internal sealed class CommandWriter(OutputBuffer output) : ICommandWriter
 
     public void Argument(long value) => RequestWriter.WriteArgument(_output, value);
 
-    /// <summary>Moves the commands, and their count, to the end of another writer.</summary>
+    /// <summary>Moves the buffered commands, and their count, to the end of another writer.</summary>
     public void MoveTo(CommandWriter target)
     {
         _output.MoveTo(target._output);

@@ -35,7 +35,7 @@ public static class Crc64
     {
         var difference = Append(0, before) ^ Append(0, after);
 
-        // Each byte that follows multiplies the difference by x to the power of 8.
+        // Each following byte multiplies the checksum's difference by x to the power of 8.
         var factor = 1UL << (63 - 8);
         for (var following = length - before.Length; following > 0; following >>= 1, factor = Multiply(factor, factor))
         {

@@ -16,14 +16,14 @@ namespace AkkaKv.Persistence.Rdb;
 /// </remarks>
 internal static class Crc64Folding
 {
-    /// <summary>The input length from which folding is faster than the table.</summary>
+    /// <summary>The input length from which CRC folding is faster than table lookups.</summary>
     public const int LengthMin = 128;
 
     private const int Lanes = 4;
     private const int BlockBytes = 16;
     private const int BlockBits = 8 * BlockBytes;
 
-    /// <summary>The factors that fold a block into the next one, and into the one four blocks later.</summary>
+    /// <summary>The CRC factors that fold a block into the next block, and into the block four blocks later.</summary>
     private static readonly Vector128<ulong> ToNext = Factors(BlockBits);
     private static readonly Vector128<ulong> ToNextRound = Factors(Lanes * BlockBits);
 
@@ -59,7 +59,7 @@ internal static class Crc64Folding
     /// <summary>The folding factors for the first half of a block, which is 64 bits further away, and for the second half.</summary>
     private static Vector128<ulong> Factors(int distanceBits) => Vector128.Create(Power(distanceBits + 63), Power(distanceBits - 1));
 
-    /// <summary>The remainder of x^exponent, reflected.</summary>
+    /// <summary>The remainder of x^exponent modulo the CRC polynomial, with its bits reflected.</summary>
     private static ulong Power(int exponent)
     {
         var power = 1UL << 63;

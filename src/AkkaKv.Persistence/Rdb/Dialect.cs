@@ -16,16 +16,16 @@ public enum Dialect
     /// <summary>Redis 8.8: all core types and vector sets, but no function library written for Valkey.</summary>
     Redis88,
 
-    /// <summary>Hash fields that expire, but not the newer state of streams: Redis 7.4, and older releases of ours.</summary>
+    /// <summary>Redis 7.4 and older AkkaKv releases: they support expiring hash fields, but not the newer state of streams.</summary>
     Redis74,
 
     /// <summary>Neither expiring hash fields nor the newer state of streams: Redis 7.0 and 7.2, and Valkey before 9.</summary>
     Redis70,
 
-    /// <summary>As <see cref="Redis74"/>, with a form of its own for hashes whose fields expire.</summary>
+    /// <summary>Valkey 9: like <see cref="Redis74"/>, but with its own format for hashes whose fields expire.</summary>
     Valkey9,
 
-    /// <summary>Everything but the types of modules: the releases of ours before those were built in.</summary>
+    /// <summary>AkkaKv releases from before the module types were built in: they support everything else.</summary>
     CurrentWithoutModules,
 
     /// <summary><see cref="Redis88"/> with the modules ReJSON and bf.</summary>
@@ -43,14 +43,14 @@ public enum Dialect
     /// <summary><see cref="Redis80"/> with ReJSON and bf.</summary>
     Redis80WithModules,
 
-    /// <summary>Everything but search indexes: the releases of ours with the types of modules, before search was built in.</summary>
+    /// <summary>AkkaKv releases that have the module types, but no search indexes yet.</summary>
     CurrentWithoutSearch,
 }
 
 /// <summary>A feature of a value that Redis 7.0 does not support.</summary>
 public enum ValueFeature
 {
-    /// <summary>No such feature.</summary>
+    /// <summary>The value needs no feature beyond Redis 7.0.</summary>
     None,
 
     /// <summary>Hash fields that expire.</summary>
@@ -62,7 +62,7 @@ public enum ValueFeature
     /// <summary>A function library (not a value) that registers its functions through Valkey's global <c>server</c>.</summary>
     ValkeyLibrary,
 
-    /// <summary>A type of the modules ReJSON and bf.</summary>
+    /// <summary>A data type of the Redis modules ReJSON (JSON) and bf (probabilistic types).</summary>
     ModuleType,
 
     /// <summary>A vector set, which Redis 8 has without loading a module.</summary>
@@ -79,10 +79,10 @@ public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
 {
     private const int ShownLengthMax = 128;
 
-    /// <summary>The command or option that a replica does not know, if that is the obstacle and not the value.</summary>
+    /// <summary>The command or option that a replica does not support, if that, and not the key's value, is the incompatibility.</summary>
     public string? Form { get; init; }
 
-    /// <summary>The key and the reason, in one line of ASCII.</summary>
+    /// <summary>Names the incompatible key and says why it is incompatible, in one line of ASCII.</summary>
     public string Reason => Feature switch
     {
         _ when Form is not null => $"another server has written {Quote(Key)} by {Form}, which the replica is not known to understand",
@@ -96,13 +96,13 @@ public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
         _ => $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv",
     };
 
-    /// <summary>The first library that Redis cannot load or run, or null.</summary>
+    /// <summary>The first function library that Redis cannot load or run, or null.</summary>
     public static IncompatibleKey? OfLibraries(IEnumerable<byte[]> sources) => sources
         .Where(ValkeyGlobal.IsNeededBy)
         .Select(source => new IncompatibleKey([.. source.TakeWhile(next => next != '\n')], ValueFeature.ValkeyLibrary))
         .FirstOrDefault();
 
-    /// <summary>The first index that these requests define, or null.</summary>
+    /// <summary>The first search index in a list of index definitions, or null if there is none.</summary>
     public static IncompatibleKey? OfIndexes(IReadOnlyList<byte[][]> definitions) =>
         definitions is [[_, var name, ..], ..] ? new IncompatibleKey(name, ValueFeature.SearchIndex) : null;
 
@@ -126,10 +126,10 @@ public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
     }
 }
 
-/// <summary>Which <see cref="Dialect"/> holds which <see cref="ValueFeature"/>.</summary>
+/// <summary>Says which <see cref="ValueFeature"/> each server <see cref="Dialect"/> supports.</summary>
 public static class Dialects
 {
-    /// <summary>The number of bytes that identify a payload's type: the type byte, and for a module type its 64-bit id.</summary>
+    /// <summary>The number of bytes that identify a DUMP payload's type: the type byte, and for a module type its 64-bit id.</summary>
     public const int PayloadHeadLength = 10;
 
     /// <summary>Whether a server of this dialect can hold a value with the feature.</summary>
@@ -186,7 +186,7 @@ public static class Dialects
         _ => true,
     };
 
-    /// <summary>The feature of the value that an entry has now.</summary>
+    /// <summary>The feature beyond Redis 7.0, if any, that a key's current value needs.</summary>
     public static ValueFeature FeatureOf(Entry entry) => entry.Type == DataType.VectorSet ? ValueFeature.VectorSet : FeatureOf(ValueWriter.TypeOf(entry));
 
     private static bool CoreHolds(Dialect dialect, ValueFeature feature) => feature switch

@@ -16,8 +16,8 @@ public static class DumpPayload
     /// <summary>Valkey 9's versions start at this number. Nothing else in a payload identifies the server that wrote it.</summary>
     private const int ValkeyVersion = 80;
 
-    /// <summary>Writes the value of an entry.</summary>
-    /// <param name="entry">The entry.</param>
+    /// <summary>Creates the DUMP payload of a key's value.</summary>
+    /// <param name="entry">The store entry whose value is dumped.</param>
     /// <param name="compress">Whether long strings are compressed.</param>
     /// <param name="limits">The limits that decide which list elements get a node of their own; null: Redis's default.</param>
     public static ReadOnlyMemory<byte> Create(Entry entry, bool compress, EncodingLimits? limits = null)
@@ -53,7 +53,7 @@ public static class DumpPayload
         return buffer.WrittenMemory;
     }
 
-    /// <summary>Whether Redis 7.0 refuses an intact payload by its version.</summary>
+    /// <summary>Whether Redis 7.0 would refuse an intact DUMP payload because of its format version.</summary>
     public static bool IsNewerThanRedis70(ReadOnlySpan<byte> payload) =>
         BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterSize..]) > RdbWriter.FormatVersion;
 
@@ -61,10 +61,10 @@ public static class DumpPayload
     internal static byte VersionOf(byte type) =>
         (byte)(Dialects.FeatureOf(type) == ValueFeature.StreamState ? RdbWriter.NewestFormatVersion : RdbWriter.FormatVersion);
 
-    /// <summary>Writes the footer: version and checksum.</summary>
-    /// <param name="output">The output that has written the type and the value.</param>
-    /// <param name="buffer">The buffer behind that output.</param>
-    /// <param name="version">The format version.</param>
+    /// <summary>Writes a DUMP payload's footer: format version and checksum.</summary>
+    /// <param name="output">The RDB output to which the type and the value were written.</param>
+    /// <param name="buffer">The buffer that <paramref name="output"/> writes into.</param>
+    /// <param name="version">The RDB format version to put in the footer.</param>
     internal static void Finish(RdbOutput output, IBufferWriter<byte> buffer, byte version)
     {
         output.Bytes([version, 0]);
@@ -73,7 +73,7 @@ public static class DumpPayload
         buffer.Advance(sizeof(ulong));
     }
 
-    /// <summary>The bytes that the value of an entry takes in a file, without its type.</summary>
+    /// <summary>The number of bytes that a key's value takes in an RDB file, without its type byte.</summary>
     /// <inheritdoc cref="Create"/>
     public static long SizeOf(Entry entry, bool compress, EncodingLimits? limits = null)
     {
@@ -82,9 +82,9 @@ public static class DumpPayload
         return output.Written;
     }
 
-    /// <summary>Whether a payload has a version that can be read, and the checksum of its content.</summary>
-    /// <param name="payload">The payload.</param>
-    /// <param name="verifyChecksum">Whether the checksum must be right.</param>
+    /// <summary>Whether a DUMP payload has a supported format version and a correct checksum.</summary>
+    /// <param name="payload">The DUMP payload to check.</param>
+    /// <param name="verifyChecksum">Whether the payload's checksum is verified.</param>
     public static bool IsIntact(ReadOnlySpan<byte> payload, bool verifyChecksum = true)
     {
         if (payload.Length < FooterSize)

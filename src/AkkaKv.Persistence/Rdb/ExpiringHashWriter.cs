@@ -8,13 +8,13 @@ namespace AkkaKv.Persistence.Rdb;
 /// <summary>Writes a hash whose fields expire for servers that do not read Redis 7.4's forms.</summary>
 internal static class ExpiringHashWriter
 {
-    /// <summary>Valkey 9's type: a count, then each field, its value and its expiry, which is -1 for none.</summary>
+    /// <summary>Valkey 9's RDB type for a hash with expiring fields: a count, then each field, its value and its expiry, which is -1 for none.</summary>
     public const byte ValkeyType = RdbValueType.HashMetadataOld;
 
-    /// <summary>Writes the value as <see cref="ValkeyType"/>.</summary>
+    /// <summary>Writes a hash with expiring fields in Valkey 9's format, <see cref="ValkeyType"/>.</summary>
     public static void WriteForValkey(Entry entry, IValueOutput output) => Write(entry, output, withExpiries: true);
 
-    /// <summary>Writes a part of a large value as <see cref="ValkeyType"/>.</summary>
+    /// <summary>Writes a part of a large hash in Valkey 9's format, <see cref="ValkeyType"/>.</summary>
     public static void WriteForValkey(in SnapshotPart part, IValueOutput output)
     {
         if (part.Kind == SnapshotPartKind.Start)
@@ -29,7 +29,7 @@ internal static class ExpiringHashWriter
         }
     }
 
-    /// <summary>Writes the value as <see cref="RdbValueType.Hash"/>.</summary>
+    /// <summary>Writes a hash without its field expiries, as <see cref="RdbValueType.Hash"/>.</summary>
     public static void WriteWithoutExpiries(Entry entry, IValueOutput output) => Write(entry, output, withExpiries: false);
 
     private static void Write(Entry entry, IValueOutput output, bool withExpiries)

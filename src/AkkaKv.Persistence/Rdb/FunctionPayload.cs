@@ -11,7 +11,7 @@ public static class FunctionPayload
 {
     private const int FooterSize = sizeof(ushort) + sizeof(ulong);
 
-    /// <summary>Writes libraries, given by their source texts.</summary>
+    /// <summary>Creates a FUNCTION DUMP payload from the source texts of function libraries.</summary>
     public static ReadOnlyMemory<byte> Create(IEnumerable<byte[]> sources)
     {
         var buffer = new ArrayBufferWriter<byte>();
@@ -32,7 +32,7 @@ public static class FunctionPayload
     /// <summary>Whether an intact payload has the version that <see cref="Create"/> writes.</summary>
     public static bool HasOwnVersion(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterSize..]) == RdbWriter.FormatVersion;
 
-    /// <summary>Reads the source texts of a payload that is intact (<see cref="DumpPayload.IsIntact"/>); false if something else is in it.</summary>
+    /// <summary>Reads the library sources from an intact (<see cref="DumpPayload.IsIntact"/>) FUNCTION DUMP payload. Returns false if it holds any other record.</summary>
     public static bool TryRead(ReadOnlySpan<byte> payload, List<byte[]> sources)
     {
         var cursor = new RdbCursor(payload[..^FooterSize]);

@@ -6,7 +6,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// </summary>
 public interface IAccessClockConverter
 {
-    /// <summary>The metadata to save with a key.</summary>
+    /// <summary>Builds the RDB metadata of a key from its access clock and expiry.</summary>
     RdbKeyMetadata FactsOf(uint accessClock, long expireAtMs);
 
     /// <summary>Converts a key's saved metadata into an access clock. Returns false if they do not apply under the current policy.</summary>

@@ -8,6 +8,6 @@ internal interface IModuleValueSink
     /// <summary>The module type with this name in RDB files; null if the sink does not accept it.</summary>
     ModuleOperations? FindModule(string name);
 
-    /// <summary>A key with all the fields of its value.</summary>
+    /// <summary>Receives a key of a module type, with all the saved fields of its value.</summary>
     void OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyMetadata facts);
 }

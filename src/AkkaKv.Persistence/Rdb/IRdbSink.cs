@@ -11,10 +11,10 @@ public interface IRdbSink : IRdbValueSink
     /// <summary>Collects the file's search indexes. If null, the data of search modules are skipped like those of any other module.</summary>
     SavedIndexes? Indexes => null;
 
-    /// <summary>A name and value about the file: redis-ver, ctime, repl-id, repl-offset, repl-stream-db, … Unknown ones are to be ignored.</summary>
+    /// <summary>Receives an auxiliary field of the RDB: redis-ver, ctime, repl-id, repl-offset, repl-stream-db, … Unknown fields are to be ignored.</summary>
     void OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value);
 
-    /// <summary>The keys that follow belong to this database. Files may begin without it; then they belong to database 0.</summary>
+    /// <summary>Selects the database of the keys that follow. Keys before the first selection belong to database 0.</summary>
     void OnSelectDatabase(int index);
 
     /// <summary>
@@ -37,14 +37,14 @@ public interface IRdbSink : IRdbValueSink
 }
 
 /// <summary>The metadata of a key in an RDB: its expiry and its LRU or LFU data.</summary>
-/// <param name="ExpireAtMs">Unix time in milliseconds, or <see cref="RdbKeyMetadata.None"/>.</param>
+/// <param name="ExpireAtMs">The key's expiry in Unix milliseconds, or <see cref="RdbKeyMetadata.None"/>.</param>
 /// <param name="IdleSeconds">Seconds since the last access (written under an LRU policy), or <see cref="RdbKeyMetadata.None"/>.</param>
 /// <param name="Frequency">The logarithmic access counter 0-255 (written under an LFU policy), or <see cref="RdbKeyMetadata.None"/>.</param>
 public readonly record struct RdbKeyMetadata(long ExpireAtMs, long IdleSeconds, int Frequency)
 {
     public const int None = -1;
 
-    /// <summary>No expiry and nothing known about accesses.</summary>
+    /// <summary>The metadata of a key that has no expiry and no LRU or LFU data.</summary>
     public static RdbKeyMetadata Plain => new(None, None, None);
 }
 

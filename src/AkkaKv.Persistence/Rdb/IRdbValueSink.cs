@@ -10,13 +10,13 @@ namespace AkkaKv.Persistence.Rdb;
 /// </remarks>
 public interface IRdbValueSink
 {
-    /// <summary>A key with a string value.</summary>
+    /// <summary>Receives a key with a string value.</summary>
     void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts);
 
     /// <summary>A key with a list; <see cref="OnElement"/> and <see cref="OnElements"/> follow in the list's order. It may turn out empty.</summary>
     void BeginList(ReadOnlySpan<byte> key, in RdbKeyMetadata facts);
 
-    /// <summary>The list's next element.</summary>
+    /// <summary>Receives the next element of the list being read.</summary>
     void OnElement(ReadOnlySpan<byte> element);
 
     /// <summary>The list's next elements: all entries of a listpack, one or more.</summary>
@@ -25,13 +25,13 @@ public interface IRdbValueSink
     /// <summary>A key with a set; <see cref="OnMember"/>, <see cref="OnMembers"/> or <see cref="OnIntegers"/> follow.</summary>
     void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts);
 
-    /// <summary>A member of the set.</summary>
+    /// <summary>Receives a member of the set being read.</summary>
     void OnMember(ReadOnlySpan<byte> member);
 
-    /// <summary>The whole set as a listpack of members.</summary>
+    /// <summary>Receives a whole set as a listpack of members.</summary>
     void OnMembers(ReadOnlySpan<byte> listpack);
 
-    /// <summary>The whole set as an intset.</summary>
+    /// <summary>Receives a whole set as an intset.</summary>
     void OnIntegers(ReadOnlySpan<byte> intset);
 
     /// <summary>
@@ -39,10 +39,10 @@ public interface IRdbValueSink
     /// </summary>
     void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts);
 
-    /// <summary>A field of the hash.</summary>
+    /// <summary>Receives a field of the hash being read.</summary>
     void OnField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value);
 
-    /// <summary>A field of the hash that expires, Unix milliseconds.</summary>
+    /// <summary>Receives a hash field that expires, with its expiry in Unix milliseconds.</summary>
     void OnExpiringField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, long expireAtMs);
 
     /// <summary>The whole hash as a listpack: field, value, field, value, …</summary>
@@ -68,31 +68,31 @@ public interface IRdbValueSink
     /// </summary>
     void BeginStream(ReadOnlySpan<byte> key, in RdbKeyMetadata facts);
 
-    /// <summary>A node of the stream.</summary>
-    /// <param name="master">The id to which the ids in the node are relative.</param>
-    /// <param name="listpack">The master entry and the entries, checked.</param>
-    /// <param name="count">Entries of the node that are not deleted, 0 or more.</param>
+    /// <summary>Receives a listpack node of the stream being read.</summary>
+    /// <param name="master">The stream id to which the entry ids in the node are relative.</param>
+    /// <param name="listpack">The validated listpack with the stream node's master entry and entries.</param>
+    /// <param name="count">The number of entries in the stream node that are not deleted, 0 or more.</param>
     void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count);
 
     /// <summary>The stream's metadata, which follow its nodes.</summary>
     void OnStreamState(in RdbStreamState state);
 
-    /// <summary>A consumer group.</summary>
-    /// <param name="name">The group's name.</param>
-    /// <param name="lastId">The last id that was delivered.</param>
+    /// <summary>Receives a consumer group of the stream being read.</summary>
+    /// <param name="name">The consumer group's name.</param>
+    /// <param name="lastId">The id of the last entry delivered to the consumer group.</param>
     /// <param name="entriesRead">The group's count of entries read; -1 if it is not known; null if the file is of a version that did not have it.</param>
     void OnStreamGroup(ReadOnlySpan<byte> name, RdbStreamId lastId, long? entriesRead);
 
     /// <summary>An entry that was delivered to a consumer of the last group and not acknowledged.</summary>
     void OnStreamPending(RdbStreamId id, long deliveredAtMs, ulong deliveries);
 
-    /// <summary>A consumer of the last group; its pending entries follow.</summary>
+    /// <summary>Receives a consumer of the most recently read group; its pending entries follow.</summary>
     /// <param name="name">The consumer's name.</param>
     /// <param name="seenAtMs">When the consumer was last seen, in Unix milliseconds.</param>
-    /// <param name="activeAtMs">When it last got an entry; -1 never; null if the file is of a version that did not have it.</param>
+    /// <param name="activeAtMs">When the consumer last got an entry; -1 for never; null if the RDB's version does not record it.</param>
     void OnStreamConsumer(ReadOnlySpan<byte> name, long seenAtMs, long? activeAtMs);
 
-    /// <summary>One of the group's pending entries is this consumer's.</summary>
+    /// <summary>Assigns one of the group's pending entries to the most recently read consumer.</summary>
     void OnStreamConsumerPending(RdbStreamId id);
 
     /// <summary>One of the group's pending entries has no consumer (XNACK). These come after the consumers, in the order of their release.</summary>
@@ -107,13 +107,13 @@ public interface IRdbValueSink
     /// <summary>How many idempotent ids were ever recorded, and how many retries recognized; comes after the ids.</summary>
     void OnStreamIdempotencyCounters(ulong added, ulong duplicates);
 
-    /// <summary>The value that was begun is complete.</summary>
+    /// <summary>Ends the list, set, hash, sorted set or stream being read.</summary>
     void EndValue();
 }
 
 /// <summary>The id of an entry of a stream.</summary>
-/// <param name="Ms">The first half of the id, in Unix milliseconds.</param>
-/// <param name="Sequence">The second half of the id.</param>
+/// <param name="Ms">The first half of the stream id, in Unix milliseconds.</param>
+/// <param name="Sequence">The second half of the stream id: the sequence number within the millisecond.</param>
 public readonly record struct RdbStreamId(ulong Ms, ulong Sequence) : IComparable<RdbStreamId>
 {
     /// <inheritdoc/>
@@ -121,10 +121,10 @@ public readonly record struct RdbStreamId(ulong Ms, ulong Sequence) : IComparabl
 }
 
 /// <summary>A stream's metadata. Files before version 10 have only the length and the last id; the rest is null.</summary>
-/// <param name="Length">Number of entries.</param>
-/// <param name="LastId">The last id that was added.</param>
-/// <param name="FirstId">The id of the first entry; zero if there is none.</param>
-/// <param name="MaxDeletedId">The largest id that was deleted.</param>
-/// <param name="EntriesAdded">How many entries were ever added.</param>
+/// <param name="Length">The number of entries in the stream.</param>
+/// <param name="LastId">The last id that was added to the stream.</param>
+/// <param name="FirstId">The id of the stream's first entry; zero if there is none.</param>
+/// <param name="MaxDeletedId">The largest id that was deleted from the stream.</param>
+/// <param name="EntriesAdded">How many entries were ever added to the stream.</param>
 public readonly record struct RdbStreamState(
     ulong Length, RdbStreamId LastId, RdbStreamId? FirstId, RdbStreamId? MaxDeletedId, ulong? EntriesAdded);

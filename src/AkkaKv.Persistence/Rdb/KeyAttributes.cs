@@ -26,17 +26,17 @@ public sealed class KeyAttributes
 
     private readonly ArrayBufferWriter<byte> _batch = new();
 
-    /// <summary>The batch so far; empty if it has no record.</summary>
+    /// <summary>The key attribute records collected so far, as one batch; empty if there are none.</summary>
     internal ReadOnlySpan<byte> Batch => _batch.WrittenSpan;
 
     private static ReadOnlySpan<byte> Signature => "akkakv-key-attributes-1\n"u8;
 
-    /// <summary>Whether a message is a batch in the format that this release knows.</summary>
+    /// <summary>Whether a message is a batch of key attributes in the format that this release supports.</summary>
     public static bool IsBatch(ReadOnlySpan<byte> message) => message.StartsWith(Signature);
 
     /// <summary>Gives the keys of a database their attributes; keys that are missing are skipped. False: the batch is malformed.</summary>
     /// <param name="batch">A message for which <see cref="IsBatch"/> holds.</param>
-    /// <param name="database">The database of its keys.</param>
+    /// <param name="database">The database that holds the batch's keys.</param>
     /// <param name="adoptClock">Turns the source's access clock, and whether it counts uses, into this node's.</param>
     public static bool TryApply(ReadOnlySpan<byte> batch, Database database, Func<uint, bool, uint> adoptClock)
     {
@@ -67,8 +67,8 @@ public sealed class KeyAttributes
         return true;
     }
 
-    /// <summary>Adds the record of a key.</summary>
-    /// <param name="entry">The key.</param>
+    /// <summary>Adds a key's access clock and encoding to the batch.</summary>
+    /// <param name="entry">The store entry of the key.</param>
     /// <param name="isExpanded">Whether the value has left its compact encoding; it does not return to that when it shrinks.</param>
     /// <param name="countsUses">Whether the access clock is an LFU counter.</param>
     internal void AddKey(Entry entry, bool isExpanded, bool countsUses)
@@ -81,7 +81,7 @@ public sealed class KeyAttributes
         _batch.Advance(KeyTailSize);
     }
 
-    /// <summary>Adds the record of a consumer.</summary>
+    /// <summary>Adds to the batch the time at which a stream's consumer was last seen.</summary>
     internal void AddConsumer(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs)
     {
         Begin(ConsumerRecord, key);
@@ -91,7 +91,7 @@ public sealed class KeyAttributes
         _batch.Advance(sizeof(long));
     }
 
-    /// <summary>Begins the next batch.</summary>
+    /// <summary>Empties the batch of key attributes.</summary>
     internal void Clear() => _batch.ResetWrittenCount();
 
     private static void ApplyToKey(Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> tail, Func<uint, bool, uint> adoptClock)

@@ -10,10 +10,10 @@ namespace AkkaKv.Persistence.Rdb;
 /// Writes keys as commands that create them on another server, where they do not exist yet. A large collection, which would block that server, is split into
 /// several commands and is complete after the last one.
 /// </summary>
-/// <param name="output">Where the commands go.</param>
+/// <param name="output">The buffer that receives the commands.</param>
 public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
 {
-    /// <summary>Arguments and bytes after which a command that adds elements is followed by another one.</summary>
+    /// <summary>The limits on the arguments and bytes of one command that adds elements; further elements go into another command.</summary>
     private const int ArgumentsMax = 512;
     private const int ElementBytesMax = 64 * 1024;
 
@@ -47,7 +47,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
 
     ICommandWriter ICommandOutput.AfterBatch => _afterBatch;
 
-    /// <summary>The next commands are for this database.</summary>
+    /// <summary>Selects the target database for the commands that follow.</summary>
     public void Select(int database)
     {
         if (_database == database)
@@ -122,7 +122,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
         Attributes.Clear();
     }
 
-    /// <summary>A part of a large value.</summary>
+    /// <summary>Writes one part of a large value for the target server.</summary>
     public void Write(in SnapshotPart part)
     {
         switch (part.Kind)

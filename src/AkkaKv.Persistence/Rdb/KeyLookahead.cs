@@ -8,12 +8,12 @@ namespace AkkaKv.Persistence.Rdb;
 /// <remarks>Values are skipped unread. Unknown and damaged records are left to the reader, so correctness does not depend on this class.</remarks>
 internal sealed class KeyLookahead(IRdbSink sink)
 {
-    /// <summary>Limited so that the prefetched memory is still in the L1 cache when it is used.</summary>
+    /// <summary>The most RDB records to look ahead, so that the prefetched memory is still in the L1 cache when it is used.</summary>
     private const int RecordsMax = 16;
 
     private int _seen;
 
-    /// <summary>Called at the start of each record, with the bytes from there on.</summary>
+    /// <summary>Announces upcoming keys to the sink. Called at the start of each RDB record, with the bytes from there on.</summary>
     public void Prefetch(ReadOnlySpan<byte> records)
     {
         if (--_seen > 0)
@@ -31,7 +31,7 @@ internal sealed class KeyLookahead(IRdbSink sink)
         }
         catch (RdbRefusedException)
         {
-            // The reader reports the damage when it gets there.
+            // Stop looking ahead at a damaged record; the RDB reader reports the damage when it gets there.
         }
     }
 

@@ -13,13 +13,13 @@ internal sealed class ListpackDuplicateCheck
 {
     private int[] _buckets = new int[64];
 
-    /// <summary>Whether members with their scores are sound: no member twice or too long.</summary>
+    /// <summary>Whether a sorted set's listpack is valid: no member is repeated or too long.</summary>
     public bool AreSoundMembers(ReadOnlySpan<byte> pack, long longest) => IsSound(pack, longest, int.MaxValue, behindPair: 0);
 
-    /// <summary>Whether fields with their values are sound: no field twice, nothing too long.</summary>
+    /// <summary>Whether a hash's listpack is valid: no field is repeated, and no field or value is too long.</summary>
     public bool AreSoundFields(ReadOnlySpan<byte> pack, long longest) => IsSound(pack, longest, longest, behindPair: 0);
 
-    /// <summary>As <see cref="AreSoundFields"/>, of fields with their values and expiries.</summary>
+    /// <summary>Like <see cref="AreSoundFields"/>, for a hash's listpack of fields, values and expiries.</summary>
     public bool AreSoundExpiringFields(ReadOnlySpan<byte> pack, long longest) => IsSound(pack, longest, longest, behindPair: 1);
 
     /// <summary>Checks a well-formed listpack of pairs. An integer must not be encoded as text, because lookups would not find it.</summary>

@@ -11,10 +11,10 @@ internal sealed class ModuleSkipper(RdbLimits limits)
     private ulong _classes;
     private bool _awaitsClass;
 
-    /// <summary>True while there are parts to come.</summary>
+    /// <summary>Whether more parts of the current module's data are still to be read.</summary>
     public bool IsInside { get; private set; }
 
-    /// <summary>If set, collects the parts instead of discarding them. Set it after beginning the module's data.</summary>
+    /// <summary>If set, collects the parts of the module's data instead of discarding them. Set it after beginning the module's data.</summary>
     public ModuleFields? Kept { get; set; }
 
     /// <summary>Reads which module's data follow and when the module wrote them.</summary>
@@ -34,7 +34,7 @@ internal sealed class ModuleSkipper(RdbLimits limits)
         return true;
     }
 
-    /// <summary>The parts of a key's value follow.</summary>
+    /// <summary>Begins to skip the module data that form a key's value.</summary>
     public void BeginValue() => IsInside = true;
 
     /// <summary>Reads how many classes of module metadata a key has. Each class has a name, followed by parts like other module data.</summary>
@@ -49,7 +49,7 @@ internal sealed class ModuleSkipper(RdbLimits limits)
         return true;
     }
 
-    /// <summary>Skips the next part.</summary>
+    /// <summary>Skips the next part of a module's data.</summary>
     public bool TryContinue(ref RdbCursor cursor)
     {
         if (_awaitsClass)

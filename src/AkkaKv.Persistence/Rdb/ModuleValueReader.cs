@@ -8,10 +8,10 @@ internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations 
 {
     private readonly ModuleFields _fields = new(version);
 
-    /// <summary>Whether the sink has got the value.</summary>
+    /// <summary>Whether the whole module value has been read and passed to the sink.</summary>
     public bool IsComplete { get; private set; }
 
-    /// <summary>Reads the next field, or the mark of the end.</summary>
+    /// <summary>Reads the next field of a module value, or its end marker.</summary>
     public bool TryContinue(ref RdbCursor cursor)
     {
         if (!TryField(ref cursor, strings, out var kind, out var bits, out var text))
@@ -63,7 +63,7 @@ internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations 
                 bits = (ulong)eight;
                 return isRead;
             case ModuleFieldKind.String:
-                // A filter saves each of its bit arrays as one string, which may be longer than a string value.
+                // A Bloom or cuckoo filter saves each of its bit arrays as one string, which may be longer than a string value.
                 return strings.TryReadNode(ref cursor, out text);
             default:
                 throw new RdbRefusedException($"data of a module with a part of the unknown kind {number}");

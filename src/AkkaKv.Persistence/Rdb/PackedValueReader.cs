@@ -17,7 +17,7 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
     private readonly byte[] _first = new byte[Ziplist.ScratchSize];
     private readonly byte[] _second = new byte[Ziplist.ScratchSize];
 
-    /// <summary>Reads a value. Returns false, without calling the sink, if it has no elements.</summary>
+    /// <summary>Reads a value stored as one packed buffer. Returns false, without calling the sink, if it has no elements.</summary>
     public bool Read(byte type, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> key, in RdbKeyMetadata facts)
     {
         var count = type switch

@@ -54,7 +54,7 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
     }
 
     /// <summary>Reads a length or another number of up to 64 bits, where a string encoding is not allowed.</summary>
-    /// <exception cref="RdbRefusedException">The bytes are not a number.</exception>
+    /// <exception cref="RdbRefusedException">The bytes are not an RDB-encoded number.</exception>
     public bool TryNumber(out ulong number)
     {
         if (!TryLength(out number, out var isEncoding))
@@ -70,8 +70,8 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
         return true;
     }
 
-    /// <summary>A length, or, when <paramref name="isEncoding"/>, the number of a special string encoding.</summary>
-    /// <exception cref="RdbRefusedException">No such form exists.</exception>
+    /// <summary>Reads an RDB length or, if <paramref name="isEncoding"/> is set, the number of a special string encoding.</summary>
+    /// <exception cref="RdbRefusedException">The first byte is not a valid RDB length encoding.</exception>
     public bool TryLength(out ulong length, out bool isEncoding)
     {
         isEncoding = false;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>How an RDB is written.</summary>
+/// <summary>The options for writing an RDB, such as compression and checksum.</summary>
 /// <param name="Compress">Long strings are compressed where that makes them shorter (<c>rdbcompression</c>): costs time, saves bytes.</param>
 /// <param name="Checksum">The file ends in the checksum of its content (<c>rdbchecksum</c>).</param>
 /// <param name="Use">Supplies the LRU or LFU data of keys; if null, none are written.</param>

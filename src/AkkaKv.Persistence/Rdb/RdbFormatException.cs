@@ -7,9 +7,9 @@ public sealed class RdbFormatException(string problem, long offset)
     /// <summary>Where, in bytes from the beginning of the RDB, the record starts that could not be read.</summary>
     public long Offset { get; } = offset;
 
-    /// <summary>What is wrong, without the offset.</summary>
+    /// <summary>The description of the RDB's defect, without the offset.</summary>
     public string Problem { get; } = problem;
 
-    /// <summary>The record is a value of a type that does not exist here, as opposed to one that is damaged.</summary>
+    /// <summary>Whether the unreadable RDB record has a value type that AkkaKv does not support, as opposed to being damaged.</summary>
     public bool IsUnsupported { get; init; }
 }

@@ -8,8 +8,8 @@ namespace AkkaKv.Persistence.Rdb;
 /// Writes the primitives of the RDB format. Bytes are buffered first, so that the checksum runs over many at once and the output is called rarely.
 /// <see cref="Flush"/> writes the buffer to the output.
 /// </summary>
-/// <param name="output">Where the bytes go.</param>
-/// <param name="checksum">Whether the checksum is computed.</param>
+/// <param name="output">The buffer that receives the RDB bytes.</param>
+/// <param name="checksum">Whether the RDB's CRC-64 checksum is computed.</param>
 /// <param name="compress">Whether long strings are compressed where that makes them shorter.</param>
 internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool compress)
 {
@@ -17,7 +17,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     private const int LongestLength = 9;
     private const int LongestIntegerText = 11;
 
-    /// <summary>Shorter strings are not worth compressing, as in Redis.</summary>
+    /// <summary>The minimum length of a string that is worth compressing, as in Redis.</summary>
     private const int CompressFrom = 21;
     private const int CompressionGainMin = 4;
     private const int LargestKept = 1 << 20;
@@ -70,7 +70,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
         _count += bytes.Length;
     }
 
-    /// <summary>A length or another number: six bits in one byte, fourteen in two, else a marker and four or eight bytes, big-endian.</summary>
+    /// <summary>Writes an RDB length or other number: six bits in one byte, fourteen in two, else a marker and four or eight bytes, big-endian.</summary>
     public void Number(ulong value)
     {
         Span<byte> span = stackalloc byte[LongestLength];
@@ -96,7 +96,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
         }
     }
 
-    /// <summary>A time in milliseconds or another fixed integer, little-endian.</summary>
+    /// <summary>Writes a 64-bit little-endian integer, such as a time in milliseconds.</summary>
     public void Int64(long value)
     {
         Span<byte> span = stackalloc byte[sizeof(long)];
@@ -104,10 +104,10 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
         Bytes(span);
     }
 
-    /// <summary>A score, little-endian.</summary>
+    /// <summary>Writes a sorted set's score as a little-endian double.</summary>
     public void Double(double value) => Int64(BitConverter.DoubleToInt64Bits(value));
 
-    /// <summary>A string in its shortest form: as an integer, compressed, or as it is.</summary>
+    /// <summary>Writes an RDB string in its shortest form: as an integer, compressed, or unchanged.</summary>
     public void String(ReadOnlySpan<byte> value)
     {
         if (TryInteger(value) || TryCompressed(value))
@@ -119,7 +119,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
         Bytes(value);
     }
 
-    /// <summary>A string that is the decimal text of an integer.</summary>
+    /// <summary>Writes an RDB string whose content is the decimal text of an integer.</summary>
     public void String(long value)
     {
         if (value is >= int.MinValue and <= int.MaxValue)

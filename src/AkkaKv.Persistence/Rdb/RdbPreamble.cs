@@ -6,7 +6,7 @@ namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>The fields at the beginning of an RDB that describe the writing server, in Redis's order.</summary>
 /// <param name="ServerVersion">redis-ver: the version of Redis whose format and commands this server has.</param>
-/// <param name="CreatedAtSeconds">ctime: Unix time in seconds.</param>
+/// <param name="CreatedAtSeconds">The RDB's creation time (ctime), in Unix seconds.</param>
 /// <param name="UsedMemory">used-mem: memory taken by the data, in bytes.</param>
 /// <param name="Replication">The replication position of the data; null if they have none.</param>
 public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, long UsedMemory, RdbReplicationPosition? Replication)
@@ -14,10 +14,10 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
     /// <summary>The version of Redis whose RDB format is written.</summary>
     public const string CompatibleVersion = "7.0.15";
 
-    /// <summary>The field with the hash seed, as 16 hexadecimal digits. A node that adopts the seed can continue the clients' SCAN cursors.</summary>
+    /// <summary>The name of the RDB's auxiliary field with the hash seed, as 16 hexadecimal digits. A node that adopts the seed can continue the clients' SCAN cursors.</summary>
     internal static ReadOnlySpan<byte> HashSeedName => "akkakv-hash-seed"u8;
 
-    /// <summary>The field with <see cref="QuorumMembers"/>, separated by commas.</summary>
+    /// <summary>The name of the RDB's auxiliary field that lists the <see cref="QuorumMembers"/>, separated by commas.</summary>
     internal static ReadOnlySpan<byte> QuorumMembersName => "akkakv-quorum-members"u8;
 
     /// <summary>
@@ -31,7 +31,7 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
     /// <summary>The requests that make the server's search indexes and their aliases.</summary>
     public IReadOnlyList<byte[][]> IndexDefinitions { get; init; } = [];
 
-    /// <summary>Whether commands follow it: the base of an append-only file.</summary>
+    /// <summary>Whether this RDB is the base of an append-only file, so that commands follow it.</summary>
     public bool IsAofBase { get; init; }
 
     internal void WriteTo(RdbWriter writer, ulong hashSeed, bool isForValkey)
@@ -50,7 +50,7 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
 
         writer.Aux("aof-base"u8, IsAofBase ? 1 : 0);
 
-        // Redis and our older versions skip this field.
+        // Redis and older AkkaKv releases skip the hash seed field.
         writer.Aux(HashSeedName, Encoding.ASCII.GetBytes(hashSeed.ToString("x16", CultureInfo.InvariantCulture)));
         if (QuorumMembers.Count > 0)
         {
@@ -70,7 +70,7 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
 }
 
 /// <summary>The replication position of the data in an RDB.</summary>
-/// <param name="StreamDatabase">The database that the stream has selected at this point.</param>
+/// <param name="StreamDatabase">The database that the replication stream has selected at this offset.</param>
 /// <param name="Id">The replication id, 40 hexadecimal digits.</param>
 /// <param name="Offset">The replication offset.</param>
 public sealed record RdbReplicationPosition(int StreamDatabase, string Id, long Offset);

@@ -12,13 +12,13 @@ namespace AkkaKv.Persistence.Rdb;
 /// <remarks>Once <see cref="Feed"/> has thrown, the reader is of no further use.</remarks>
 public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 {
-    /// <summary>A name and a version: REDIS0012, VALKEY080.</summary>
+    /// <summary>The length of an RDB's header, which is a name and a version: REDIS0012, VALKEY080.</summary>
     private const int MagicLength = 9;
 
-    /// <summary>The first version that ends in a checksum.</summary>
+    /// <summary>The first RDB format version whose files end in a checksum.</summary>
     private const int ChecksumVersion = 5;
 
-    /// <summary>A carry buffer larger than this is freed after its record, because such records are rare.</summary>
+    /// <summary>The buffer for an incomplete record is freed after use if it is larger than this, because such large records are rare.</summary>
     private const int LargestKeptCarry = 1 << 20;
 
     private readonly RdbLimits _limits = limits ?? RdbLimits.Default;
@@ -50,7 +50,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 
     private static ReadOnlySpan<byte> ValkeyName => "VALKEY"u8;
 
-    /// <summary>Whether these are the first bytes of an RDB, and not of commands.</summary>
+    /// <summary>Whether the bytes begin an RDB rather than a file of commands.</summary>
     public static bool IsBegunBy(ReadOnlySpan<byte> bytes) => bytes.StartsWith(RedisName) || bytes.StartsWith(ValkeyName);
 
     /// <summary>True once the end of the file was read and its checksum found right.</summary>
@@ -68,7 +68,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     /// <summary>Whether the sink gets <see cref="IRdbSink.OnKeyAhead"/>, which costs a second pass over the records.</summary>
     public bool LooksAhead { get; init; } = true;
 
-    /// <summary>The version in the header; 0 before it was read.</summary>
+    /// <summary>The format version in the RDB's header; 0 until the header is read.</summary>
     public int Version => _version;
 
     /// <summary>
@@ -120,7 +120,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         return total - bytes.Length;
     }
 
-    /// <summary>Call when no more bytes will come: throws unless the RDB was complete.</summary>
+    /// <summary>Throws unless the whole RDB has been read. Call it when no more bytes will come.</summary>
     public void Complete()
     {
         if (!IsFinished)
@@ -178,7 +178,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         }
         catch (RdbUnknownTypeException unknown)
         {
-            // In a file of an older version an unknown type can only be damage.
+            // In an RDB of an older format version, an unknown value type can only be damage.
             throw new RdbFormatException($"{unknown.Message}; the file has {_writer}'s format version {_version}",
                 Position)
             { IsUnsupported = _version >= RdbWriter.NewestFormatVersion };

@@ -39,8 +39,8 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     public long EmptyCount { get; private set; }
 
     /// <summary>Reads a value's first unit, which for most types is all of it.</summary>
-    /// <param name="type">The value type.</param>
-    /// <param name="key">The key.</param>
+    /// <param name="type">The value's RDB type byte.</param>
+    /// <param name="key">The name of the key whose value is read.</param>
     /// <param name="facts">The key's expiry and LRU or LFU data.</param>
     /// <param name="cursor">The cursor, positioned after the key.</param>
     public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
@@ -67,7 +67,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
                 or RdbValueType.ListQuicklist or RdbValueType.ListQuicklist2 or RdbValueType.ValkeyHash:
                 return TryBeginCounted(key, facts, ref cursor);
             case RdbValueType.HashMetadataOld:
-                // Here the expiries are not relative to the first one.
+                // In this hash format the field expiries are absolute, not relative to the earliest one.
                 _expiryBaseMs = 1;
                 return TryBeginCounted(key, facts, ref cursor);
             case RdbValueType.HashMetadata:
@@ -89,7 +89,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         }
     }
 
-    /// <summary>Reads the next unit of the value that was begun.</summary>
+    /// <summary>Reads the next element or node of the RDB value in progress.</summary>
     public bool TryContinue(ref RdbCursor cursor)
     {
         if (_module is not null)
@@ -338,7 +338,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
             return false;
         }
 
-        // -1 means that the field does not expire.
+        // An expiry of -1 means that the hash field does not expire.
         if (expireAtMs < 0)
         {
             sink.OnField(field, value);

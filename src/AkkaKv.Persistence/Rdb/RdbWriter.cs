@@ -10,7 +10,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// <see cref="Aux(ReadOnlySpan{byte}, ReadOnlySpan{byte})"/>, per database <see cref="SelectDatabase"/>, <see cref="ResizeDatabase"/> and its keys,
 /// <see cref="End"/>. After <see cref="Flush"/> everything written is in the buffer, whose owner may take bytes away.
 /// </summary>
-/// <param name="output">Where the bytes go.</param>
+/// <param name="output">The buffer that receives the RDB bytes.</param>
 /// <param name="checksum">If false, the checksum is written as zero, which every reader takes as "not computed" (<c>rdbchecksum</c>).</param>
 /// <param name="compress">Whether strings of more than 20 bytes are compressed where that makes them shorter (<c>rdbcompression</c>).</param>
 public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, bool compress = false)
@@ -28,19 +28,19 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
     /// <summary>The number of bytes written so far.</summary>
     public long Written => _output.Written + _trailer;
 
-    /// <summary>Where values are written.</summary>
+    /// <summary>The low-level RDB output to which values are written.</summary>
     internal RdbOutput Output => _output;
 
     /// <summary>The header that <see cref="Header"/> writes for Redis.</summary>
     internal static ReadOnlySpan<byte> UsualHeader => "REDIS0010"u8;
 
-    /// <summary>The header with <see cref="NewestFormatVersion"/>.</summary>
+    /// <summary>The RDB header that declares <see cref="NewestFormatVersion"/>.</summary>
     internal static ReadOnlySpan<byte> NewestHeader => "REDIS0014"u8;
 
-    /// <summary>The magic and the format version: Redis's, or Valkey 9's.</summary>
+    /// <summary>Writes the RDB's magic string and format version: Redis's, or Valkey 9's.</summary>
     public void Header(bool isForValkey = false) => _output.Bytes(isForValkey ? "VALKEY080"u8 : UsualHeader);
 
-    /// <summary>A name and value about the file. Readers skip names that they do not know.</summary>
+    /// <summary>Writes an auxiliary field of the RDB: a name and a value. Readers skip names that they do not know.</summary>
     public void Aux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         _output.Byte(RdbOpcode.Aux);
@@ -48,7 +48,7 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
         _output.String(value);
     }
 
-    /// <summary>A name and a number about the file.</summary>
+    /// <summary>Writes an auxiliary field of the RDB whose value is a number.</summary>
     public void Aux(ReadOnlySpan<byte> name, long value)
     {
         Span<byte> text = stackalloc byte[20];
@@ -56,14 +56,14 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
         Aux(name, text[..length]);
     }
 
-    /// <summary>The source text of a library of functions.</summary>
+    /// <summary>Writes the source text of a function library.</summary>
     public void FunctionLibrary(ReadOnlySpan<byte> source)
     {
         _output.Byte(RdbOpcode.Function2);
         _output.String(source);
     }
 
-    /// <summary>The keys that follow belong to this database.</summary>
+    /// <summary>Writes the record that selects the database of the keys that follow.</summary>
     public void SelectDatabase(int index)
     {
         _output.Byte(RdbOpcode.SelectDatabase);
@@ -78,20 +78,20 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
         _output.Number((ulong)expiringCount);
     }
 
-    /// <summary>A key with a string value.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value; written in the integer form where that gives the same bytes back.</param>
-    /// <param name="expireAtMs">Unix time in milliseconds, negative for none.</param>
+    /// <summary>Writes a key with a string value.</summary>
+    /// <param name="key">The name of the key to write.</param>
+    /// <param name="value">The string value; encoded as an integer if that reads back as the same bytes.</param>
+    /// <param name="expireAtMs">The key's expiry in Unix milliseconds; negative for none.</param>
     public void String(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         Key(RdbValueType.String, key, new RdbKeyMetadata(expireAtMs, RdbKeyMetadata.None, RdbKeyMetadata.None));
         _output.String(value);
     }
 
-    /// <summary>Hands everything written to the buffer.</summary>
+    /// <summary>Flushes the RDB bytes written so far to the output buffer.</summary>
     public void Flush() => _output.Flush();
 
-    /// <summary>The end of the file and its checksum. Nothing may be written after it.</summary>
+    /// <summary>Writes the RDB's end marker and checksum. Nothing may be written afterwards.</summary>
     public void End()
     {
         _output.Byte(RdbOpcode.EndOfFile);

@@ -23,11 +23,11 @@ public sealed class StoreDump
     private int _database = -1;
     private bool _isInValkeyHash;
 
-    /// <summary>Writes the preamble; the rest comes with <see cref="Continue"/>.</summary>
+    /// <summary>Writes the RDB's preamble; <see cref="Continue"/> writes the keys.</summary>
     /// <param name="snapshot">The snapshot to write. From now on only this dump may advance it; its owner disposes it.</param>
-    /// <param name="output">Where the RDB goes.</param>
+    /// <param name="output">The buffer that receives the RDB.</param>
     /// <param name="preamble">The RDB's fields about the server.</param>
-    /// <param name="format">The format options; by default those for a replica.</param>
+    /// <param name="format">The RDB format options; by default those for a replica.</param>
     public StoreDump(StoreSnapshot snapshot, IBufferWriter<byte> output, RdbPreamble preamble, RdbFormat? format = null)
     {
         _snapshot = snapshot;
@@ -51,13 +51,13 @@ public sealed class StoreDump
     /// <summary>True once the end of the RDB is written.</summary>
     public bool IsFinished { get; private set; }
 
-    /// <summary>Keys written so far.</summary>
+    /// <summary>The number of keys written to the RDB so far.</summary>
     public long KeyCount { get; private set; }
 
     /// <summary>For each <see cref="ValueFeature"/> written so far, the first key that has it.</summary>
     public IReadOnlyList<IncompatibleKey> NewerKeys => _newerKeys;
 
-    /// <summary>Bytes of the RDB so far.</summary>
+    /// <summary>The number of RDB bytes written so far.</summary>
     public long Written => _writer.Written;
 
     /// <summary>

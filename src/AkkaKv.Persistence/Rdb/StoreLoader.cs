@@ -6,7 +6,7 @@ using AkkaKv.Persistence.Rdb.Indexes;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>Puts the records of an RDB into a store.</summary>
-/// <param name="store">An empty store.</param>
+/// <param name="store">The empty store that the RDB is loaded into.</param>
 /// <param name="dropExpiredAtMs">
 /// Unix time in milliseconds. Keys that expired before it are left out, unless the RDB has a replication history: replicas that resync partially have those
 /// keys too, and must receive their deletion. Null keeps them, as a replica does, which leaves expiry to its master.
@@ -28,7 +28,7 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IAcce
     /// <summary>The replication offset of the data; -1 if the RDB has none.</summary>
     public long ReplicationOffset { get; private set; } = -1;
 
-    /// <summary>See <see cref="RdbPreamble.QuorumMembers"/>.</summary>
+    /// <summary>The members of the shard's quorum that the RDB names; see <see cref="RdbPreamble.QuorumMembers"/>.</summary>
     public IReadOnlyList<string> QuorumMembers { get; private set; } = [];
 
     /// <summary>The texts of the libraries of functions, which belong to the server and not to the store.</summary>
@@ -40,7 +40,7 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IAcce
     /// <summary>The names of modules whose data were skipped because they belong to no key.</summary>
     public List<string> SkippedModules { get; } = [];
 
-    /// <summary>Whether Redis 8 or later has written the file. We always name Redis 7.0 in ours.</summary>
+    /// <summary>Whether Redis 8 or later wrote the RDB. AkkaKv's own files always name Redis 7.0.</summary>
     public bool IsFromRedis8 { get; private set; }
 
     /// <inheritdoc/>
@@ -94,7 +94,7 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IAcce
     /// <inheritdoc/>
     public void OnResize(long keyCount, long expiringCount)
     {
-        // The count is an untrusted hint. A table for a million keys is cheap to create, and grows by itself beyond that.
+        // The RDB's key count is an untrusted hint. A table for a million keys is cheap to create, and grows by itself beyond that.
         Database.Reserve(Math.Min(keyCount, LargestReserve));
     }
 

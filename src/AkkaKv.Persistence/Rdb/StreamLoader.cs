@@ -16,7 +16,7 @@ internal sealed class StreamLoader
 
     private StreamEditor Editor => new(_location);
 
-    /// <summary>An empty stream begins.</summary>
+    /// <summary>Begins to load a stream into a new, empty value.</summary>
     public void Begin(ValueLocation location)
     {
         _location = location;
@@ -26,7 +26,7 @@ internal sealed class StreamLoader
 
     public void AddNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count)
     {
-        // Skip a node that has only deleted entries.
+        // Skip a stream node that has only deleted entries.
         if (count > 0)
         {
             Editor.AddNode(Id(master), listpack, count);
@@ -75,7 +75,7 @@ internal sealed class StreamLoader
 
         _consumer = Editor.Groups.CreateConsumer(_group, name, seenAtMs);
 
-        // Redis makes the same guess for the types without an active time.
+        // Older RDB types have no active time for a consumer; use its seen time, as Redis does.
         Editor.Groups.SetActive(_group, _consumer, activeAtMs ?? seenAtMs);
     }
 
@@ -121,7 +121,7 @@ internal sealed class StreamLoader
 
     public void SetIdempotencyCounters(ulong added, ulong duplicates)
     {
-        // These types must name limits even for a stream that has none of its own.
+        // The newer RDB stream types always store idempotency limits, even for a stream that has none of its own.
         if (!Editor.View.Idempotency.MustBeSaved)
         {
             Editor.Producers.SetLimits(0, 0);
@@ -130,7 +130,7 @@ internal sealed class StreamLoader
         Editor.Producers.SetCounters((long)Math.Min(added, long.MaxValue), (long)Math.Min(duplicates, long.MaxValue));
     }
 
-    /// <summary>The stream is complete.</summary>
+    /// <summary>Finishes loading the stream, and checks that its pending entries have been assigned.</summary>
     public void End() => CheckAssigned();
 
     private static StreamId Id(RdbStreamId id) => new(id.Ms, id.Sequence);

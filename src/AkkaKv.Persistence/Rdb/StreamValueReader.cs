@@ -296,7 +296,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         }
     }
 
-    /// <summary>The limits on idempotent ids, each producer with its ids, and the counters.</summary>
+    /// <summary>Reads a stream's idempotency data: the limits, each producer with its ids, and the counters.</summary>
     private bool TryProducers(ref RdbCursor cursor)
     {
         switch (_unit)

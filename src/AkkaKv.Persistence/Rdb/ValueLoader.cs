@@ -422,10 +422,10 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         EndValue();
     }
 
-    /// <summary>Whether a key is left out.</summary>
+    /// <summary>Whether a key with this metadata is skipped instead of loaded.</summary>
     protected virtual bool Skips(in RdbKeyMetadata facts) => false;
 
-    /// <summary>A key is complete.</summary>
+    /// <summary>Called when a key and its value have been fully loaded.</summary>
     protected virtual void OnLoaded(Entry entry, in RdbKeyMetadata facts)
     {
     }

@@ -23,7 +23,7 @@ internal sealed class ActorThreads(ProcessLifetime life, SimulatedClock clock, S
 
     public SimulatedClock Clock => clock;
 
-    /// <summary>An actor is running, so whatever blocks now holds up its messages.</summary>
+    /// <summary>Whether an actor is processing messages right now, so that a blocking call would hold up its mailbox.</summary>
     public bool IsInMailbox => _runningMailboxes > 0;
 
     /// <summary>Runs a mailbox on another simulated thread, with an occasional scheduling delay.</summary>

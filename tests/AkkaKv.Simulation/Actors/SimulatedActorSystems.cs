@@ -12,9 +12,9 @@ namespace AkkaKv.Simulation.Actors;
 
 /// <summary>The actor systems of one process: real Akka and the product's configuration of it, without threads and without Akka.Cluster.</summary>
 /// <param name="cluster">The simulated cluster membership that the systems join.</param>
-/// <param name="threads">Runs their mailboxes and timers.</param>
+/// <param name="threads">Runs the actor systems' mailboxes and timers.</param>
 /// <param name="uid">Generates the uid of each cluster actor system.</param>
-/// <param name="log">Gets their log events.</param>
+/// <param name="log">Receives the actor systems' log events.</param>
 internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThreads threads, Func<long> uid, Action<LogEvent> log) : IActorSystems
 {
     private const long TerminationLookUs = 1_000;
@@ -51,7 +51,7 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
 
     public void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinState memory)
     {
-        // Nothing to do: these settings only control Akka.Cluster, which SimulatedCluster replaces.
+        // Nothing to do: the settings only control Akka.Cluster, which SimulatedCluster replaces.
     }
 
     public void WarmUp(ActorSystem local, NodeSettings settings)

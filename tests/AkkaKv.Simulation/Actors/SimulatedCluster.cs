@@ -24,7 +24,7 @@ internal sealed class SimulatedCluster
         fabric.Queue.AfterMs(RoundMs, Round);
     }
 
-    /// <summary>A message was handed to the network.</summary>
+    /// <summary>Raised when a member hands an actor message to the simulated network.</summary>
     public event Action<SimulatedMember, object>? Sent;
 
     /// <summary>Whether a broken link anywhere keeps new members out, as it does in Akka.Cluster until all have seen the same gossip.</summary>
@@ -65,7 +65,7 @@ internal sealed class SimulatedCluster
         }
     }
 
-    /// <summary>Takes the first member out of the list, with all that it reaches directly or through others.</summary>
+    /// <summary>Removes and returns one side of a network partition: the first member in the list, and all members that it reaches directly or through others.</summary>
     private List<SimulatedMember> TakeSide(List<SimulatedMember> running)
     {
         List<SimulatedMember> side = [running[0]];

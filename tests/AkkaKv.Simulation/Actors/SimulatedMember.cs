@@ -14,11 +14,11 @@ internal sealed class SimulatedMember : IMembership
     private readonly Action _end;
     private bool _hasLeft;
 
-    /// <param name="cluster">The cluster that it joins.</param>
-    /// <param name="system">The actor system.</param>
-    /// <param name="life">Its process.</param>
-    /// <param name="self">Its address and roles.</param>
-    /// <param name="seeds">The seed nodes through which it joins.</param>
+    /// <param name="cluster">The simulated cluster that the member joins.</param>
+    /// <param name="system">The member's actor system.</param>
+    /// <param name="life">The lifetime of the member's process.</param>
+    /// <param name="self">The member's address and roles.</param>
+    /// <param name="seeds">The seed nodes through which the member joins.</param>
     /// <param name="end">Terminates the actor system.</param>
     public SimulatedMember(
         SimulatedCluster cluster, ExtendedActorSystem system, ProcessLifetime life, ClusterMember self, IReadOnlyList<Address> seeds, Action end)
@@ -27,7 +27,7 @@ internal sealed class SimulatedMember : IMembership
         _remoting = new SimulatedRemoting(cluster, this);
     }
 
-    /// <summary>Another member is removed from this one's view.</summary>
+    /// <summary>Raised when this member removes another member from its view of the cluster.</summary>
     public event Action<SimulatedMember>? Removing;
 
     public ExtendedActorSystem System { get; }
@@ -97,7 +97,7 @@ internal sealed class SimulatedMember : IMembership
         Publish(other.Self with { Status = ClusterMemberStatus.Removed });
     }
 
-    /// <summary>The actor system ends by itself.</summary>
+    /// <summary>Makes the member's actor system terminate itself.</summary>
     public void End() => Life.Deliver(_end);
 
     /// <summary>The actor system has ended in order, so the others need not wait before they remove it.</summary>

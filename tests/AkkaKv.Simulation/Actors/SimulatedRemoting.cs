@@ -26,8 +26,8 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     public ICanTell Local(string path) =>
         _locals.TryGetValue(path, out var selection) ? selection : _locals[path] = self.System.ActorSelection("/user/" + path);
 
-    /// <summary>An actor of another system.</summary>
-    /// <param name="address">The system's address.</param>
+    /// <summary>Creates a reference to an actor in another actor system.</summary>
+    /// <param name="address">The address of the remote actor system.</param>
     /// <param name="path">The actor's path below <c>/user</c>.</param>
     /// <param name="only">
     /// The only actor system that may receive the messages, as in a sender's reference; null: whichever has the address when a message is sent.

@@ -22,7 +22,7 @@ public sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : Sch
 
     protected override DateTimeOffset TimeNow => Threads.Clock.UtcNow;
 
-    /// <summary>It is not <see cref="IDisposable"/>, because Akka would dispose it on a thread of the pool.</summary>
+    /// <summary>Stops the timers. The scheduler is not <see cref="IDisposable"/>, because Akka would dispose it on a thread of the pool.</summary>
     internal void Stop() => _isStopped = true;
 
     internal static ExtendedActorSystem CreateSystem(string name, Config config, ActorThreads threads)

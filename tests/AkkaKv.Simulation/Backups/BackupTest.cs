@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>A scripted test with tools. A job runs inside the world, so it may assert, but must not call a method that lets time pass.</summary>
+/// <summary>A scripted test with backup tools. A tool's job runs inside the simulation, so it may assert, but must not call a method that lets time pass.</summary>
 public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output)
 {
     private protected static readonly ClusterOptions SingleServer = new()
@@ -20,7 +20,7 @@ public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output
 
     private protected ToolHost Tool => field ??= new ToolHost(World, World.Random.Fork());
 
-    /// <summary>Shards of three nodes, with a quorum and a router.</summary>
+    /// <summary>The options for a cluster with three nodes per shard, a quorum and a router.</summary>
     private protected static ClusterOptions Sharded(int shards) => new() { Layout = Layout.DeclaredShards, Shards = shards, AppendFsync = null };
 
     /// <summary>A cluster's router, or else its first data node.</summary>
@@ -41,7 +41,7 @@ public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output
         return process.GetResult();
     }
 
-    /// <summary>Sends SIGTERM and waits for the end. The job may return or be cancelled.</summary>
+    /// <summary>Sends SIGTERM to a backup tool and waits for it to exit. Its job may return or be cancelled.</summary>
     private protected void Stop(ToolProcess process)
     {
         process.Terminate();

@@ -17,7 +17,7 @@ internal sealed class CheckingWriter : IArchiveWriter
 
     public bool IsFull { get; set; }
 
-    /// <summary>Writes of bases wait while this is set.</summary>
+    /// <summary>While set, writes of base snapshots to the archive block.</summary>
     public bool IsStalled { get; set; }
 
     public IBaseWriter BeginBase(string shard, string replicationId, long offset)

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>A scripted test of a recorder that writes into memory.</summary>
+/// <summary>A scripted test of a backup recorder that writes its archive into memory.</summary>
 public abstract class RecorderTest(ITestOutputHelper output) : BackupTest(output)
 {
     /// <summary>Two shards: key "b" belongs to the first, and "a" to the second.</summary>

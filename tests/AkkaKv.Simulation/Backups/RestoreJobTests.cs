@@ -177,7 +177,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
             Assert.Contains("unfinished restore", Assert.Throws<BackupException>(() => Restore(World, other)).Message);
         }
 
-        // A backup of the marked server must not carry the mark into its own target.
+        // A backup of a server that has a restore's marker key must not carry that key into its own target.
         Assert.Equal(Call(Node(1), "DBSIZE").Integer - 1, RestoreFiles(new() { Replaces = true, IsDryRun = true }, Save("/marked.rdb")).BaseKeys);
         Assert.Equal(2, Restore(World, MatchingUsers with { Replaces = false }).Keys);
         Assert.Equal(["old", "new"], Call(Node(1), "MGET", "user:1", "other").Items.Select(value => value.Text));

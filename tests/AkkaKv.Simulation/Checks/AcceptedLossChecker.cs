@@ -49,7 +49,7 @@ internal sealed class AcceptedLossChecker(ClusterWorld world)
         }
     }
 
-    /// <summary>Call it when the cluster is healthy again.</summary>
+    /// <summary>Checks that the recorded keys survived the accepted loss. Call it when the cluster is healthy again.</summary>
     public void Check()
     {
         var router = world.Hosts.First(host => host.HasRouter);
@@ -63,7 +63,7 @@ internal sealed class AcceptedLossChecker(ClusterWorld world)
         }
     }
 
-    /// <summary>Null if the shard may come back without a loss, if one of its nodes is silent, or if none knows how old its data are.</summary>
+    /// <summary>Finds the shard's most up-to-date node. Null if the shard may come back without a loss, if one of its nodes is silent, or if none knows how old its data are.</summary>
     private Host? FindBest(List<Host> shard)
     {
         var infos = shard.Select(node => (Node: node, Info: world.Monitoring.InfoOf(node))).ToList();
@@ -77,7 +77,7 @@ internal sealed class AcceptedLossChecker(ClusterWorld world)
             && infos.Count(one => one.Info!.Quorum is { IsWhole: true }) < quorum.Majority ? best : null;
     }
 
-    /// <summary>The node's cold keys; empty if it does not answer.</summary>
+    /// <summary>The keys on a node that are written once and left alone (cold keys); empty if the node does not answer.</summary>
     private List<string> ColdKeysOf(Host node) =>
         [.. (Ask(node, Topology.DataPort, ["KEYS", "*"])?.Items ?? []).Select(key => key.Text).Where(world.Workload.IsCold)];
 

@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Checks;
 /// <summary>When a master dies and nothing else is wrong, it is replaced soon.</summary>
 internal static class FailoverTimeCheck
 {
-    /// <summary>The manual's 5 s, and the time until the monitoring notices.</summary>
+    /// <summary>The time allowed to replace a dead master: the manual's 5 s, and the time until the monitoring notices.</summary>
     private const long ReplacementMaxMs = 6_000;
 
     /// <summary>Kills a master of a cluster that is in order, waits for its successor, and starts it again.</summary>

@@ -12,7 +12,7 @@ internal sealed class FormerMasterChecker
 {
     private const string Leads = "and leads epoch ";
 
-    /// <summary>Long, because a paused process answers when it resumes.</summary>
+    /// <summary>The timeout of a query to a former master. It is long, because a paused process answers when it resumes.</summary>
     private const long TimeoutMs = 60_000;
 
     private readonly ClusterWorld _world;

@@ -13,7 +13,7 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
 {
     private const double Chance = 0.12;
 
-    /// <summary>A renewal can be late, and a new slot map takes a moment to arrive.</summary>
+    /// <summary>How many polls may find the master without a lease: a renewal can be late, and a new slot map takes a moment to arrive.</summary>
     private const int PollsWithoutLeaseMax = 2;
 
     private static readonly string[] AtMaster = ["long-commands", "overload"];
@@ -22,7 +22,7 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
     /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
     public IEnumerable<string> Features => faults.Select(fault => $"harmless-{fault.Name}");
 
-    /// <summary>Null: the world has no such round.</summary>
+    /// <summary>Draws a round of faults that the master must survive; null if the simulation has none.</summary>
     public static HarmlessFaults? Draw(ClusterOptions options, SimulationRandom random)
     {
         var names = random.Pick(AtMaster, InBackground);
@@ -30,7 +30,7 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
         return faults.Count > 0 && random.Chance(Chance) ? new HarmlessFaults(faults, isMasterSlowed: names == AtMaster) : null;
     }
 
-    /// <summary>Runs the round in a healthy cluster.</summary>
+    /// <summary>Runs the round of harmless faults in a healthy cluster.</summary>
     public void Check(FaultContext scene)
     {
         var world = scene.World;

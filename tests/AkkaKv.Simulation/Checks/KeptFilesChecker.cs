@@ -16,7 +16,7 @@ internal sealed class KeptFilesChecker
 
     private KeptFilesChecker(ClusterWorld world, Host node, long epoch) => (_world, _node, _process, _epoch) = (world, node, node.Process, epoch);
 
-    /// <summary>Follows a member that has keys, until it enters a later epoch than this one.</summary>
+    /// <summary>Watches a quorum member that has keys, until it enters an epoch after <paramref name="epoch"/>.</summary>
     public static void Watch(ClusterWorld world, Host node, long epoch)
     {
         var checker = new KeptFilesChecker(world, node, epoch);

@@ -19,7 +19,7 @@ namespace AkkaKv.Simulation.Checks;
 /// </remarks>
 internal sealed partial class MemberStateChecker
 {
-    /// <summary>Longer than a replica's handshake.</summary>
+    /// <summary>A bound on the length of the inspected messages, above that of a replica's handshake.</summary>
     private const int MessageLengthMax = 1024;
 
     private readonly ClusterWorld _world;
@@ -141,16 +141,16 @@ internal sealed partial class MemberStateChecker
     {
         public string Name => name;
 
-        /// <summary>The largest offset of its present data that it has acknowledged to a master, or vouched for at a start.</summary>
+        /// <summary>The largest offset of the member's present data that it has acknowledged to a master, or vouched for at a start.</summary>
         public long Confirmed { get; set; }
 
         /// <summary>The confirmed offset before the last start. Log lines arrive late, so the startup line is compared with this value.</summary>
         public long ConfirmedBeforeStart { get; set; }
 
-        /// <summary>Its last process recorded that the files have everything, and no fault has touched them.</summary>
+        /// <summary>Whether the member's last process recorded that its files are complete, and no fault has touched them since.</summary>
         public bool HasItsLastFiles { get; set; }
 
-        /// <summary>The boot id of its machine when its files were damaged; null: they were not. A power cut can undo the damage.</summary>
+        /// <summary>The boot id of the member's machine when its files were damaged; null if they were not. A power cut can undo the damage.</summary>
         public string? DamagedInBoot { get; set; }
     }
 }

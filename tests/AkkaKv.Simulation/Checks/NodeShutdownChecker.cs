@@ -78,7 +78,7 @@ internal sealed class NodeShutdownChecker
         }
     }
 
-    /// <summary>A sentinel that does not know the shard gives no answer.</summary>
+    /// <summary>Whether another process should answer a stopping node. A sentinel that does not know the node's shard gives no answer.</summary>
     private bool IsWitness(Host node, Host other, SimulatedMember member) =>
         _announcements.GetValueOrDefault(other.Address)?.ClusterId == _announcements[node.Address].ClusterId
         && !(_world.Queue.NowMs - _departures.GetValueOrDefault(other)?.SeenAtMs < RememberedMs)
@@ -95,7 +95,7 @@ internal sealed class NodeShutdownChecker
 
         if (line.StartsWith("No sentinel answers", StringComparison.Ordinal))
         {
-            // Only the nodes of other shards keep it from stopping now.
+            // Only the nodes of other shards keep the departing node from stopping now.
             if (departure.IsUndisturbed && departure.Witnesses.FirstOrDefault(witness => !witness.HasData) is { } sentinel)
             {
                 _world.Fail("departure", $"{node.Name} gets no answer from {sentinel.Name}, though it has reached it all the time");

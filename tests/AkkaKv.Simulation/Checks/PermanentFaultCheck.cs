@@ -18,7 +18,7 @@ internal sealed class PermanentFaultCheck(Fault fault)
     /// </summary>
     private const long OutageMaxMs = 24_000;
 
-    /// <summary>Long enough for the membership to remove a node.</summary>
+    /// <summary>How long the permanent fault lingers: long enough for the cluster membership to remove a node.</summary>
     private const long LingerMs = 8_000;
 
     private static readonly string[] Names = ["isolate", "cut-from-peers", "cut-from-sentinels", "firewall", "pause", "suspend", "foreign-directory"];

@@ -94,7 +94,7 @@ internal sealed class PlannedFailoverCheck(ClusterWorld world, ConvergenceChecke
         }
     }
 
-    /// <summary>Does not wait for replies, so that writes are on their way at every step of the handover.</summary>
+    /// <summary>Keeps writing without waiting for replies, so that writes are in flight at every step of the handover.</summary>
     private void Write(ClientLink link)
     {
         if (_hasStopped)
@@ -116,7 +116,7 @@ internal sealed class PlannedFailoverCheck(ClusterWorld world, ConvergenceChecke
         world.Queue.AfterMs(WritePeriodMs, () => Write(link));
     }
 
-    /// <summary>Null if a node does not answer.</summary>
+    /// <summary>The total number of full resynchronisations of all nodes; null if a node does not answer.</summary>
     private long? CountFullSyncs() => convergence.AskAll("INFO", "stats").Values.Aggregate(
         (long?)0, (sum, reply) => long.TryParse(new NodeInfo(reply?.Text ?? "", world.Queue.NowMs)["sync_full"], out var count) ? sum + count : null);
 }

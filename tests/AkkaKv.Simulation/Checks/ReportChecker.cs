@@ -14,7 +14,7 @@ internal sealed class ReportChecker(ClusterWorld world, Host node)
     private const long PeriodMs = 1_000;
     private const long TimeoutMs = 1_000;
 
-    /// <summary>A transaction, so that all reports show the same moment.</summary>
+    /// <summary>The report commands run in one transaction, so that all reports show the same moment.</summary>
     private static readonly string[][] Questions =
         [["MULTI"], ["CLUSTER", "NODES"], ["CLUSTER", "INFO"], ["CLUSTER", "SHARDS"], ["INFO", "replication", "memory"], ["EXEC"]];
 

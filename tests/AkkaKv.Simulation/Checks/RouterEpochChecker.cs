@@ -29,7 +29,7 @@ internal sealed partial class RouterEpochChecker
         }
     }
 
-    /// <summary>Call it when the cluster is healthy.</summary>
+    /// <summary>Compares the sentinels' epochs with those that the routers know. Call it when the cluster is healthy.</summary>
     public void Check()
     {
         if (_world.SentinelHosts.All(sentinel => sentinel.Disks == 1))

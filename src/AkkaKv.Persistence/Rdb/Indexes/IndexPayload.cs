@@ -8,7 +8,7 @@ namespace AkkaKv.Persistence.Rdb.Indexes;
 /// </summary>
 public static class IndexPayload
 {
-    /// <summary>Writes requests, each a command's name, the name of an index or alias, and further arguments.</summary>
+    /// <summary>Encodes index definition requests as a payload. Each has a command name, the name of an index or alias, and further arguments.</summary>
     public static byte[] Create(IEnumerable<byte[][]> requests)
     {
         var output = new ArrayBufferWriter<byte>();
@@ -20,7 +20,7 @@ public static class IndexPayload
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>The requests of a payload; null if it is damaged.</summary>
+    /// <summary>Decodes the index definition requests in a payload; null if it is damaged.</summary>
     public static List<byte[][]>? Read(ReadOnlySpan<byte> payload)
     {
         var batch = new RequestBatch();

@@ -5,7 +5,7 @@ namespace AkkaKv.Persistence.Rdb.Indexes;
 /// <summary>Turns one field of a schema, as Redis's search module saves it, into its words in FT.CREATE.</summary>
 internal static class RedisFieldReader
 {
-    // The encoding versions that introduced each attribute.
+    // The versions of the search module's encoding that introduced each field attribute.
     private const int PathVersion = 18;
     private const int VectorSizeVersion = 20;
     private const int MultiVectorVersion = 21;
@@ -42,7 +42,7 @@ internal static class RedisFieldReader
         Flat,
         Hnsw,
 
-        /// <summary>A write buffer in front of one of the graph algorithms.</summary>
+        /// <summary>A tiered vector index: a write buffer in front of one of the graph algorithms.</summary>
         Tiered,
         Vamana,
     }
@@ -51,7 +51,7 @@ internal static class RedisFieldReader
     public static byte[] TakeText(this ModuleFields fields) =>
         fields.TakeString() is [.. var text, 0] ? text.ToArray() : throw new InvalidDataException("a string does not end");
 
-    /// <exception cref="InvalidDataException">The fields are not those of a schema.</exception>
+    /// <exception cref="InvalidDataException">The module's saved data do not describe a schema field.</exception>
     public static void Read(ModuleFields fields, RequestArgumentList words)
     {
         var name = fields.TakeText();
@@ -121,7 +121,7 @@ internal static class RedisFieldReader
         var attributes = new RequestArgumentList().Add("TYPE").Add(TakeName(fields, VectorTypes)).Add("DIM").Add(fields.TakeNumber()).Add("DISTANCE_METRIC")
             .Add(TakeName(fields, Metrics));
 
-        // Whether a path may have several vectors follows from the path. The older encodings also have sizes of allocations.
+        // Skip the multi-vector flag, which follows from the field's JSON path. The older encodings also store allocation sizes.
         Skip(fields, version >= MultiVectorVersion ? 1 : 0);
         words.Add("VECTOR");
         switch (algorithm)

@@ -33,7 +33,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
     /// <inheritdoc cref="SavedIndexes.Losses"/>
     public List<string> Losses { get; } = [];
 
-    /// <exception cref="InvalidDataException">The fields are not those of an index.</exception>
+    /// <exception cref="InvalidDataException">The module's saved data do not describe a search index.</exception>
     public void Read()
     {
         _name = fields.TakeText();
@@ -54,7 +54,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
         create.AddIf((flags & KeepsOffsets) == 0, "NOOFFSETS").AddIf((flags & KeepsFields) == 0, "NOFIELDS").AddIf((flags & KeepsFrequencies) == 0, "NOFREQS")
             .AddIf((flags & (KeepsOffsets | KeepsHighlights)) == KeepsOffsets, "NOHL").AddIf((flags & HasManyTextFields) != 0, "MAXTEXTFIELDS");
 
-        // Unlike all other strings, these are saved without a zero at the end.
+        // Unlike all other strings, stop words are saved without a terminating zero.
         if ((flags & HasStopWords) != 0)
         {
             create.Add("STOPWORDS").AddCounted(TakeList(() => fields.TakeString().ToArray()));
@@ -73,7 +73,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
 
         var aliases = TakeList(fields.TakeText);
 
-        // The numbers of the other languages differ between versions.
+        // The numeric codes of languages other than English differ between versions of the search module.
         if (!isEnglish)
         {
             Losses.Add($"The search index {QuotedName} is left out, because its LANGUAGE is not English");
@@ -95,7 +95,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
 
         foreach (var option in (string[])["FILTER", "LANGUAGE_FIELD", "SCORE_FIELD", "PAYLOAD_FIELD"])
         {
-            // Older versions save default names such as __score for the three fields when the user has set none.
+            // Older versions save default names such as __score for the language, score and payload fields when the user has set none.
             if (fields.TakeNumber() != 0 && fields.TakeText() is var text && !IsDefaultField(text))
             {
                 create.Add(option).Add(text);

@@ -22,6 +22,6 @@ internal sealed class RequestArgumentList
 
     public RequestArgumentList AddIf(bool condition, params string[] words) => condition ? words.Aggregate(this, (all, word) => all.Add(word)) : this;
 
-    /// <summary>Adds the number of words, and then the words.</summary>
+    /// <summary>Adds a counted list of arguments: their number, then the arguments.</summary>
     public RequestArgumentList AddCounted(List<byte[]> words) => words.Aggregate(Add((ulong)words.Count), (all, word) => all.Add(word));
 }

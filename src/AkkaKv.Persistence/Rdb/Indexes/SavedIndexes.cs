@@ -51,7 +51,7 @@ public sealed class SavedIndexes
     {
         try
         {
-            // Some versions save the type with nothing in it.
+            // Some versions of the search module save an empty record, without even an index count.
             var count = fields.IsEmpty ? 0 : fields.TakeNumber();
             if (count > 0 && type == DictionariesType)
             {

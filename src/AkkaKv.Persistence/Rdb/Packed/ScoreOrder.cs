@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Persistence.Rdb.Packed;
 
-/// <summary>The order in which a listpack of members and scores has to be.</summary>
+/// <summary>Checks the order of members and scores in a sorted set's listpack.</summary>
 internal static class ScoreOrder
 {
     /// <summary>Whether a validated listpack of members and scores is in the store's order: ascending by score, then by the member's bytes.</summary>

@@ -8,7 +8,7 @@ namespace AkkaKv.Persistence.Rdb.Packed;
 /// </summary>
 internal static class ScoreText
 {
-    /// <summary>Reads a score as a whole; false if it is something else, "nan" included.</summary>
+    /// <summary>Parses the whole text as a sorted set's score. Returns false for anything else, including "nan".</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double score)
     {
         var unsigned = text is [(byte)'+' or (byte)'-', ..] ? text[1..] : text;
@@ -23,7 +23,7 @@ internal static class ScoreText
             && !double.IsNaN(score);
     }
 
-    /// <summary>The score in an entry of a listpack.</summary>
+    /// <summary>Reads a sorted set's score from a listpack entry.</summary>
     public static bool TryRead(Element element, out double score)
     {
         if (!element.IsInteger)

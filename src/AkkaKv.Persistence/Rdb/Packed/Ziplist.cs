@@ -13,10 +13,10 @@ namespace AkkaKv.Persistence.Rdb.Packed;
 /// </summary>
 internal static class Ziplist
 {
-    /// <summary>The offset of the first entry.</summary>
+    /// <summary>The offset of a ziplist's first entry.</summary>
     public const int HeadSize = 10;
 
-    /// <summary>Bytes that the text of an integer can take.</summary>
+    /// <summary>The maximum length in bytes of an integer entry as decimal text.</summary>
     public const int ScratchSize = 20;
 
     private const byte End = 0xFF;
@@ -53,9 +53,7 @@ internal static class Ziplist
         return at == bytes.Length - 1 && last == (uint)lastSeen && (declared == CountUnknown || declared == count) ? count : -1;
     }
 
-    /// <summary>
-    /// The entry at <paramref name="at"/>, which moves on to the next. An integer comes as text in <paramref name="scratch"/>, of <see cref="ScratchSize"/>.
-    /// </summary>
+    /// <summary>Reads the ziplist entry at <paramref name="at"/> and advances past it. An integer is returned as text in <paramref name="scratch"/>, which needs <see cref="ScratchSize"/> bytes.</summary>
     public static ReadOnlySpan<byte> Next(ReadOnlySpan<byte> ziplist, ref int at, Span<byte> scratch)
     {
         var entry = ziplist[(at + PreviousSize(ziplist[at]))..];
@@ -72,7 +70,7 @@ internal static class Ziplist
 
     private static int PreviousSize(byte first) => first < LongPrevious ? 1 : 5;
 
-    /// <summary>Whether the entry is complete and stores the correct length of the previous entry.</summary>
+    /// <summary>Whether a ziplist entry is complete and stores the correct length of the previous entry.</summary>
     private static bool TryCheckEntry(ReadOnlySpan<byte> rest, int previous, out int length)
     {
         length = 0;
@@ -118,7 +116,7 @@ internal static class Ziplist
         return true;
     }
 
-    /// <summary>The lengths of an entry's encoding header and of its content.</summary>
+    /// <summary>The lengths of a ziplist entry's encoding header and of its content.</summary>
     private static (int Head, int Length) Shape(ReadOnlySpan<byte> entry) => entry[0] switch
     {
         < 0b0100_0000 => (1, entry[0]),

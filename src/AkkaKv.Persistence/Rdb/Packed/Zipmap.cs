@@ -12,7 +12,7 @@ namespace AkkaKv.Persistence.Rdb.Packed;
 /// </summary>
 internal static class Zipmap
 {
-    /// <summary>The offset of the first field.</summary>
+    /// <summary>The offset of a zipmap's first field.</summary>
     public const int HeadSize = 1;
 
     private const byte End = 0xFF;
@@ -41,7 +41,7 @@ internal static class Zipmap
         return at == bytes.Length - 1 && (bytes[0] >= LongLength || bytes[0] == count) ? count : -1;
     }
 
-    /// <summary>The pair at <paramref name="at"/>, which moves on to the next.</summary>
+    /// <summary>Reads the zipmap's field and value at <paramref name="at"/>, and advances past them.</summary>
     public static void Next(ReadOnlySpan<byte> zipmap, ref int at, out ReadOnlySpan<byte> field, out ReadOnlySpan<byte> value)
     {
         var length = Length(zipmap[at..], out var size);
@@ -55,7 +55,7 @@ internal static class Zipmap
 
     private static bool TrySkip(ReadOnlySpan<byte> bytes, ref int at, bool isValue)
     {
-        // The last byte is the end mark, and no part of a pair.
+        // The zipmap's last byte is its end marker, not part of a field or value.
         var rest = bytes[at..^1];
         if (rest.IsEmpty || rest[0] == End || (rest[0] == LongLength && rest.Length < 5))
         {

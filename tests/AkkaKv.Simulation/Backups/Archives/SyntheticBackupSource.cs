@@ -94,7 +94,7 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
         return point;
     }
 
-    /// <summary>Lets a tenth of a second pass, writes to both shards and adds a point.</summary>
+    /// <summary>Lets a tenth of a second pass, writes to both shards and adds a restore point.</summary>
     public async Task<RestorePoint> StepAsync(int commands = 1)
     {
         await loop.DelayAsync(100, default);

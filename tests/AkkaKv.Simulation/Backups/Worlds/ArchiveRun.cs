@@ -11,14 +11,14 @@ namespace AkkaKv.Simulation.Backups.Worlds;
 /// <summary>A simulation run with a backup archive. The archive is verified whenever its writer ends, and finally restored to several points in time.</summary>
 internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : BackupToolRun(source, plan, budget)
 {
-    /// <summary>A point may have writes that were sent this long after its time.</summary>
+    /// <summary>A restore point may include writes that were sent up to this long after its time.</summary>
     private const long LateWriteMaxMs = 2_500;
 
     private const int EarlierRestores = 5;
 
     private ToolProcess? _verifier;
 
-    /// <summary>The time of the newest point that a writer has reported as stored.</summary>
+    /// <summary>The time of the newest restore point that an archive writer has reported as stored.</summary>
     protected long StoredUntilMs { get; set; }
 
     public override void Finish()
@@ -44,10 +44,10 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
     /// <summary>Runs until the archive has the source's present data.</summary>
     protected abstract void StoreFinalData();
 
-    /// <summary>Unix times that must be restorable.</summary>
+    /// <summary>Draws the Unix times to which the archive must be restorable.</summary>
     protected abstract IEnumerable<long> DrawTimes(IReadOnlyList<RestorableRange> listed);
 
-    /// <summary>Starts a verification, unless one is running. The next writer may start meanwhile.</summary>
+    /// <summary>Starts a verification of the archive, unless one is running. The next archive writer may start meanwhile.</summary>
     protected void Verify()
     {
         if (_verifier is { HasEnded: false })

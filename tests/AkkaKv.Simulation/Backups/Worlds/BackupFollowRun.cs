@@ -7,10 +7,10 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Backups.Worlds;
 
-/// <summary><c>backup follow</c> runs as a service.</summary>
+/// <summary>A simulation run in which <c>backup follow</c> runs as a service.</summary>
 internal sealed class BackupFollowRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : ArchiveRun(source, plan, budget)
 {
-    /// <summary>Unix times around which a data node has ended or a move has made a step.</summary>
+    /// <summary>The Unix times at which a data node exited or a slot move made a step.</summary>
     private readonly List<long> _eventTimesMs = [];
     private JobProgress _progress = new();
     private ToolProcess? _follower;

@@ -9,7 +9,7 @@ namespace AkkaKv.Simulation.Backups.Worlds;
 /// <summary>Runs a backup or copy tool during a simulation, with the simulated cluster as its source.</summary>
 internal abstract class BackupToolRun
 {
-    /// <summary>How long a tool may need once the faults have ended.</summary>
+    /// <summary>How long a backup tool may take to finish once the faults have ended.</summary>
     protected const long PatienceMs = 90_000;
 
     private const long RestartDelayMaxMs = 1_500;
@@ -40,7 +40,7 @@ internal abstract class BackupToolRun
     /// <summary>Whether a source node has been given the files of another cluster. A tool that connects to it would find that cluster.</summary>
     private bool HasForeignNode => Source.Counts.ContainsKey("foreign-directory");
 
-    /// <summary>Null: the world has no tool.</summary>
+    /// <summary>Draws the backup or copy tool for a simulation; null if it has none.</summary>
     public static BackupToolRun? Draw(ulong seed, ClusterWorld source, LossBudget budget) => BackupPlan.Draw(seed, source.Options) switch
     {
         null => null,
@@ -102,7 +102,7 @@ internal abstract class BackupToolRun
             }
         });
 
-        // A process does most at its start, which random times would seldom hit.
+        // A tool's process is busiest at its start, which faults at random times would seldom hit.
         if (Random.Chance(0.5))
         {
             Faults.StrikeAfter(Random.Between(0, 100 * Source.Options.Weather.DelayMaxUs / 1000));

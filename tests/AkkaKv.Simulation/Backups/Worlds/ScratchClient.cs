@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Workloads;
 namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary>A client of two databases of its own, with commands that are hard to replay into other shards: flushes, swaps and writes across slots.</summary>
-/// <remarks>Its replies are not checked, since the target only has to end up like the source.</remarks>
+/// <remarks>The client's replies are not checked, since the target cluster only has to end up like the source.</remarks>
 internal sealed class ScratchClient(ClusterWorld source, SimulationRandom random)
 {
     private const long TimeoutMs = 1_000;
