@@ -51,7 +51,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     /// becomes the base of a new manifest.
     /// </summary>
     /// <exception cref="AofFormatException">The manifest breaks a rule, or names a file that is not there.</exception>
-    /// <exception cref="IOException">The disk is broken.</exception>
+    /// <exception cref="IOException">The disk reported an I/O error.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public void Load()
     {

@@ -57,7 +57,7 @@ internal abstract class ToolProcess : ILog
 
     protected CancellationTokenSource Stopping { get; } = new();
 
-    /// <summary>SIGTERM, which cancels the job's token.</summary>
+    /// <summary>Sends SIGTERM to the tool's process, which cancels the job's token.</summary>
     public void Terminate()
     {
         _host.World.Trace.Note(_name, "gets SIGTERM");
@@ -65,13 +65,13 @@ internal abstract class ToolProcess : ILog
         Loop.Post(Stopping.Cancel);
     }
 
-    /// <summary>SIGKILL.</summary>
+    /// <summary>Kills the tool's process, as SIGKILL does.</summary>
     public void Kill() => End("is killed", isPowerCut: false);
 
-    /// <summary>SIGSTOP.</summary>
+    /// <summary>Pauses the tool's process, as SIGSTOP does.</summary>
     public void Pause() => Life.Pause();
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Resumes the tool's paused process, as SIGCONT does.</summary>
     public void Resume() => Life.Resume(_host.Random);
 
     public void End(string how, bool isPowerCut)

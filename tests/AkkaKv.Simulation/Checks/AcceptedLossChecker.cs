@@ -14,9 +14,7 @@ internal sealed class AcceptedLossChecker(ClusterWorld world)
 
     private readonly List<(Host Node, List<string> Keys)> _expected = [];
 
-    /// <summary>
-    /// Records the cold keys of the most up-to-date node of each waiting shard. Call it before the loss is accepted. Eviction would remove them, too.
-    /// </summary>
+    /// <summary>Records the write-once keys of the most up-to-date node of each waiting shard, unless eviction could remove them. Call it before the loss is accepted.</summary>
     public void Prepare()
     {
         if (world.Options.MaxMemoryBytes > 0)

@@ -15,7 +15,7 @@ internal sealed class ZoneSpreadCheck(ClusterWorld world)
 
     private bool Applies => world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 };
 
-    /// <summary>The data nodes trade their zones, and a spare may start. Runs until a repair is under way, if one is needed.</summary>
+    /// <summary>Swaps the data nodes' zones, and may start a spare. Runs until the sentinels have begun to spread the shards again, if that is needed.</summary>
     public void Disturb()
     {
         if (!Applies)
@@ -48,7 +48,7 @@ internal sealed class ZoneSpreadCheck(ClusterWorld world)
         }
     }
 
-    /// <summary>Runs until nothing is left to repair. Returns false if the sentinels do not assign this world's nodes by zone.</summary>
+    /// <summary>Runs until the shards are spread over the zones. Returns false if the sentinels do not assign this world's nodes by zone.</summary>
     public bool Await()
     {
         if (!Applies)
@@ -70,7 +70,7 @@ internal sealed class ZoneSpreadCheck(ClusterWorld world)
         return world.RunUntil(IsDone, RepairMaxMs) ? true : throw new InvariantViolation("zones", flaw);
     }
 
-    /// <summary>Shards have three members here, so each zone more is an improvement. Nothing is repaired while a member is gone.</summary>
+    /// <summary>Describes a shard that could span more zones, or returns null. Shards have three members here, so each further zone is an improvement. Nothing is repaired while a member is gone.</summary>
     private string? FindFlaw()
     {
         var masters = world.Monitoring.Masters.ToList();

@@ -45,12 +45,12 @@ internal sealed record ClusterOptions
 
     public long DownAfterMs { get; init; } = 1_000;
 
-    /// <summary>0: no limit.</summary>
+    /// <summary>The data nodes' <c>maxmemory</c> in bytes; 0 for no limit.</summary>
     public long MaxMemoryBytes { get; init; }
 
     public EvictionPolicy Eviction { get; init; }
 
-    /// <summary>Use LRM instead of LRU. It may evict the same keys.</summary>
+    /// <summary>Whether eviction picks the least recently modified keys (LRM) instead of the least recently used. It may evict the same keys.</summary>
     public bool EvictsByModification { get; init; }
 
     /// <summary>Further settings of the data nodes, as <c>path=value</c> below <c>akkakv</c>.</summary>

@@ -4,14 +4,14 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Clusters;
 
-/// <summary>The result of running one seed.</summary>
-/// <param name="Seed">The seed.</param>
-/// <param name="Violation">The broken promise; null: there was none.</param>
-/// <param name="Trace">The trace of the run.</param>
+/// <summary>The result of the simulation run for one random seed.</summary>
+/// <param name="Seed">The random seed of the simulation run.</param>
+/// <param name="Violation">The invariant violation that ended the run; null if there was none.</param>
+/// <param name="Trace">The trace lines of the simulation run.</param>
 /// <param name="Counts">How often each fault happened, and other figures.</param>
 internal sealed record ClusterOutcome(ulong Seed, InvariantViolation? Violation, IReadOnlyList<string> Trace, IReadOnlyDictionary<string, long> Counts)
 {
-    /// <summary>The same for every run of a seed with the same trace level.</summary>
+    /// <summary>A hash of the trace, equal for every run of a seed with the same trace level.</summary>
     public string TraceHash
     {
         get
@@ -26,7 +26,7 @@ internal sealed record ClusterOutcome(ulong Seed, InvariantViolation? Violation,
         }
     }
 
-    /// <summary>The problem, and how to see it again.</summary>
+    /// <summary>Describes the run's violation, and how to reproduce it.</summary>
     public string Describe() => $"""
         seed {Seed} failed: {Violation?.Message}
         replay it with: dotnet run -c Release --project tests/AkkaKv.Simulation -- --seed {Seed} --trace

@@ -48,10 +48,10 @@ internal sealed class ClusterRun
         MoveMemoryChecker.Watch(world);
     }
 
-    /// <summary>Runs the world of a seed.</summary>
-    /// <param name="seed">Determines the whole run.</param>
-    /// <param name="trace">How much is traced.</param>
-    /// <param name="faults">The only kinds of faults; null: the seed draws them.</param>
+    /// <summary>Runs the cluster simulation for one random seed.</summary>
+    /// <param name="seed">The random seed, which determines the whole run.</param>
+    /// <param name="trace">How much detail the run's trace records.</param>
+    /// <param name="faults">The names of the only faults to inject; null lets the seed choose them.</param>
     public static ClusterOutcome Run(ulong seed, TraceLevel trace = TraceLevel.Events, IReadOnlyList<string>? faults = null)
     {
         var random = new SimulationRandom(seed);
@@ -65,7 +65,7 @@ internal sealed class ClusterRun
         }
         catch (Exception thrown)
         {
-            // On a thread of a real process this would have ended the process.
+            // An unhandled exception would have ended a real process, so it counts as a violation.
             violation = new InvariantViolation("exception", thrown.ToString());
         }
 

@@ -56,7 +56,7 @@ internal sealed class ClusterWorld : IDisposable
         Workload = new Workload(options.Workload, target, NetworkOf(ClientHost), Queue, random.Fork(), Trace);
     }
 
-    /// <summary>A process has logged a line.</summary>
+    /// <summary>Raised when a simulated process logs a line.</summary>
     public event Action<Host, string>? Logged;
 
     /// <summary>A fault has changed data in a file that a node will load at its next start.</summary>
@@ -65,13 +65,13 @@ internal sealed class ClusterWorld : IDisposable
     /// <summary>A stopped node's disk has gone back to an older copy, and the node cannot know that.</summary>
     public event Action<Host>? RolledBack;
 
-    /// <summary>A process is about to start.</summary>
+    /// <summary>Raised just before a simulated process starts.</summary>
     public event Action<Host>? Starting;
 
-    /// <summary>A process gets SIGTERM.</summary>
+    /// <summary>Raised when a simulated process gets SIGTERM.</summary>
     public event Action<Host>? Signalled;
 
-    /// <summary>A process has ended, for whatever reason.</summary>
+    /// <summary>Raised when a simulated process has ended, for whatever reason.</summary>
     public event Action<Host>? Ended;
 
     public ClusterOptions Options { get; }
@@ -84,7 +84,7 @@ internal sealed class ClusterWorld : IDisposable
 
     public NetworkFabric Fabric { get; }
 
-    /// <summary>The beacons of every process that has ever run.</summary>
+    /// <summary>The liveness beacons of every simulated process that has ever run.</summary>
     public List<SimulatedBeacons> Beacons { get; } = [];
 
     public SimulatedCluster Membership { get; }
@@ -122,7 +122,7 @@ internal sealed class ClusterWorld : IDisposable
     /// </summary>
     public ClusterWorld AddSite(ClusterOptions options, SimulationRandom random) => new(options, random, TraceLevel.None, _first);
 
-    /// <summary>Starts the processes, in any order.</summary>
+    /// <summary>Starts the cluster's processes, in random order.</summary>
     public void Start()
     {
         foreach (var host in Hosts)
@@ -145,7 +145,7 @@ internal sealed class ClusterWorld : IDisposable
         }
     }
 
-    /// <summary>False if the condition does not come true in time.</summary>
+    /// <summary>Runs the simulation until a condition holds. Returns false on timeout.</summary>
     public bool RunUntil(Func<bool> isDone, long timeoutMs)
     {
         for (var endMs = Queue.NowMs + timeoutMs; !isDone(); Run(LookEveryMs))
@@ -158,7 +158,7 @@ internal sealed class ClusterWorld : IDisposable
         return true;
     }
 
-    /// <summary>Ends the world after the present event. For callers below the product's code, which would catch an exception.</summary>
+    /// <summary>Fails the simulation after the current event. For callers below the product's code, which would catch an exception.</summary>
     public void Fail(string checker, string problem) => _first._violation ??= new InvariantViolation(checker, problem);
 
     public void Count(string what) => Counts[what] = Counts.GetValueOrDefault(what) + 1;

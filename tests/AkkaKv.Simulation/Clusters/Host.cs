@@ -42,10 +42,10 @@ internal sealed class Host
 
     public string Address => Plan.Address;
 
-    /// <summary>The zone in its configuration; empty: none.</summary>
+    /// <summary>The zone in the host's configuration; empty if it has none.</summary>
     public string Zone { get; set; }
 
-    /// <summary>Where its process keeps its files.</summary>
+    /// <summary>The directory in which the host's process keeps its files.</summary>
     public string Directory => $"/data/{Name}";
 
     public bool HasData => Plan.Roles.HasFlag(RoleSet.Data);
@@ -58,21 +58,21 @@ internal sealed class Host
 
     public SimulatedDisk Disk { get; }
 
-    /// <summary>How many disks it has had.</summary>
+    /// <summary>How many disks the host has had, counting replacements.</summary>
     public int Disks { get; private set; } = 1;
 
-    /// <summary>How often in a row its process has exited before it served.</summary>
+    /// <summary>How often in a row the host's process has exited before it served.</summary>
     public int FailedStarts { get; private set; }
 
-    /// <summary>Why its process last refused to start.</summary>
+    /// <summary>Why the host's process last refused to start.</summary>
     public string StartError { get; set; } = "";
 
     public HostProcess? Process { get; private set; }
 
-    /// <summary>Whether the operator wants it to run.</summary>
+    /// <summary>Whether the operator wants the host's process to run.</summary>
     public bool IsWanted { get; set; }
 
-    /// <summary>A fault keeps it down.</summary>
+    /// <summary>Whether a fault keeps the host's process from starting.</summary>
     public bool IsHeldDown => _holds > 0;
 
     public bool IsServing => Process is { IsServing: true, Life.IsPaused: false };
@@ -101,7 +101,7 @@ internal sealed class Host
         Start();
     }
 
-    /// <summary>SIGKILL.</summary>
+    /// <summary>Kills the host's process, as SIGKILL does.</summary>
     public void Kill() => End("is killed", isPowerCut: false);
 
     public void CutPower()
@@ -122,7 +122,7 @@ internal sealed class Host
     /// <summary>The operator has repaired what kept the process from starting.</summary>
     public void NoteRepair() => (StartError, FailedStarts) = ("", 0);
 
-    /// <summary>SIGTERM.</summary>
+    /// <summary>Sends SIGTERM to the host's process.</summary>
     public void Terminate()
     {
         _world.Trace.Note(Name, "gets SIGTERM");

@@ -54,15 +54,15 @@ internal sealed class HostProcess : INodeProcessEnvironment
 
     public NodeProcess Node { get; }
 
-    /// <summary>It has loaded its data and opened its ports.</summary>
+    /// <summary>Whether the process has loaded its data and opened its ports.</summary>
     public bool IsServing { get; private set; }
 
     public ActorThreads Threads => _threads;
 
-    /// <summary>It has got SIGTERM.</summary>
+    /// <summary>Whether the process has received SIGTERM.</summary>
     public bool WasSignalled { get; private set; }
 
-    /// <summary>SIGTERM.</summary>
+    /// <summary>Sends SIGTERM to the simulated process.</summary>
     public void Terminate()
     {
         WasSignalled = true;
@@ -161,7 +161,7 @@ internal sealed class HostProcess : INodeProcessEnvironment
         }
         catch (IOException)
         {
-            // Its disk is gone.
+            // The ended process can no longer reach its disk.
             return true;
         }
     }

@@ -1,6 +1,6 @@
 namespace AkkaKv.Simulation.Clusters;
 
-/// <summary>Regression seeds that must keep their worlds.</summary>
+/// <summary>Regression seeds that must keep producing the same simulations when features are added.</summary>
 internal static class PinnedSeeds
 {
     /// <summary>
@@ -14,17 +14,17 @@ internal static class PinnedSeeds
         750170, 810212, 840985, 860214,
     ];
 
-    /// <summary>Seeds that never draw a backup or copy.</summary>
+    /// <summary>Regression seeds whose simulations never include a backup or copy.</summary>
     public static IReadOnlyList<ulong> WithoutTools { get; } = [.. WithOlderCommands, 2000823];
 
-    /// <summary>Seeds that never draw zones.</summary>
+    /// <summary>Regression seeds whose simulations never use zones.</summary>
     public static IReadOnlyList<ulong> WithoutZones { get; } = [.. WithoutTools, 3000054, 3000168, 3003003, 3010442, 3012896, 3013359, 3030013,
         3030245, 5000135];
 
-    /// <summary>Seeds that never draw JSON documents, filters or sketches.</summary>
+    /// <summary>Regression seeds whose simulations never use JSON documents, filters or sketches.</summary>
     public static IReadOnlyList<ulong> WithoutModules { get; } =
         [.. WithoutZones, 6000242, 6000285, 8000352, 8000377, 9000615, 10000682, 10000691, 10000738, 10001299, 10001315, 12000293, 15];
 
-    /// <summary>Seeds that never draw search.</summary>
+    /// <summary>Regression seeds whose simulations never use search.</summary>
     public static IReadOnlyList<ulong> WithoutSearch { get; } = [.. WithoutModules, 15001998];
 }

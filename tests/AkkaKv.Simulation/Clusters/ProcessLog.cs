@@ -19,6 +19,6 @@ internal sealed class ProcessLog(Action<string, Exception?> write) : ILoggerFact
 
     public void Dispose()
     {
-        // There are no resources to release.
+        // The simulated log has no resources to release.
     }
 }

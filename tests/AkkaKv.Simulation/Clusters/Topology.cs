@@ -2,15 +2,15 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Simulation.Clusters;
 
-/// <summary>A machine of a topology.</summary>
-/// <param name="Name">Its <c>akkakv.name</c>.</param>
-/// <param name="Address">Its IP address.</param>
-/// <param name="Roles">The roles of its process.</param>
-/// <param name="Shard">The declared shard of its data node, counted from 0.</param>
+/// <summary>The description of one machine in a simulated cluster.</summary>
+/// <param name="Name">The host's node name (<c>akkakv.name</c>).</param>
+/// <param name="Address">The host's IP address.</param>
+/// <param name="Roles">The roles of the host's process.</param>
+/// <param name="Shard">The declared shard of the host's data node, counted from 0.</param>
 /// <param name="IsSpare">The host is not started until an operator needs it.</param>
 internal sealed record HostPlan(string Name, string Address, RoleSet Roles, int Shard = 0, bool IsSpare = false)
 {
-    /// <summary>The name by which the cluster knows its data node.</summary>
+    /// <summary>The address by which the cluster knows the host's data node.</summary>
     public string DataAddress => $"{Address}:{Topology.DataPort}";
 }
 
@@ -25,7 +25,7 @@ internal sealed class Topology
     private readonly List<HostPlan> _hosts = [];
     private IReadOnlyList<HostPlan> _formerQuorumNodes = [];
 
-    /// <param name="options">The layout.</param>
+    /// <param name="options">The options that determine the cluster's layout.</param>
     /// <param name="site">The cluster's number among those that run side by side. It is part of addresses and names.</param>
     public Topology(ClusterOptions options, int site)
     {
@@ -65,9 +65,7 @@ internal sealed class Topology
 
     private IEnumerable<HostPlan> Sentinels => _hosts.Where(host => host.Roles.HasFlag(RoleSet.Sentinel));
 
-    /// <summary>
-    /// Writes a new list into the files of its members. A node that leaves the quorum keeps the former list, because a node must be in its own.
-    /// </summary>
+    /// <summary>Writes a new quorum list into the configuration files of its members. A node that leaves the quorum keeps the former list, because a node must be in its own.</summary>
     public void ChangeQuorum(IReadOnlyList<HostPlan> nodes) => (_formerQuorumNodes, QuorumNodes) = (QuorumNodes, nodes);
 
     /// <summary>The initial zone of a host. Routers run next to the clients and have no zone.</summary>

@@ -99,7 +99,7 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
         }
     }
 
-    /// <summary>Damages the cache, and not the device.</summary>
+    /// <summary>Zeroes the end of the file in the page cache, but not on the device.</summary>
     public void ZeroCachedEnd(int length) => CollectionsMarshal.AsSpan(_cached)[^length..].Clear();
 
     private static void Resize(List<byte> bytes, int length)

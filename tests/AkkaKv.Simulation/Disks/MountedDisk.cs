@@ -169,7 +169,7 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
         disk.CountOperation();
     }
 
-    /// <summary>The process has ended.</summary>
+    /// <summary>Detaches a process that has ended from the disk.</summary>
     public void End()
     {
         HasEnded = true;

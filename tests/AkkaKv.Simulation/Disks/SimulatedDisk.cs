@@ -17,10 +17,10 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     private CrashPoint _crashPoint;
     private Action? _crash;
 
-    /// <summary>A process calls fsync on a file.</summary>
+    /// <summary>Raised when a process calls fsync on a file.</summary>
     public event Action? Syncing;
 
-    /// <summary>Changes with each <see cref="PowerCut"/>.</summary>
+    /// <summary>The machine's boot id, which changes with each <see cref="PowerCut"/>.</summary>
     public string BootId { get; private set; } = NewBootId(random);
 
     /// <summary>The most bytes that the files may take; null for no limit. A write that exceeds it stores what fits and fails with ENOSPC.</summary>
@@ -40,7 +40,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     /// <summary>The probability that a rename fails and changes nothing.</summary>
     public double FailRenames { get; set; }
 
-    /// <summary>All files, in sorted order.</summary>
+    /// <summary>The paths and lengths of all files on the disk, in sorted order.</summary>
     public IReadOnlyList<(string Path, long Length)> Files => [.. _tree.WalkFiles().Select(found => (found.Path, (long)found.File.Length))];
 
     internal IEnumerable<OpenFile> OpenFiles => _mounts.SelectMany(mount => mount.OpenFiles);
@@ -130,7 +130,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
         [.. _tree.WalkFiles()
             .Select(found => new DiskSnapshot.SavedFile(found.Path, found.File.Bytes.ToArray(), found.File.Permissions, found.File.LastWriteUtc))]);
 
-    /// <summary>Replaces everything with a backup, durably.</summary>
+    /// <summary>Durably replaces the disk's whole content with a backup.</summary>
     public void Restore(DiskSnapshot snapshot)
     {
         Wipe();
@@ -167,7 +167,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
 
     internal void OnSyncing() => Syncing?.Invoke();
 
-    /// <summary>Draws nothing for a fault that is switched off.</summary>
+    /// <summary>Decides whether a disk call fails. No random number is used for a fault that is switched off.</summary>
     internal bool Fails(double probability) => probability > 0 && random.Chance(probability);
 
     /// <summary>Draws how many bytes of a failing write are stored.</summary>

@@ -5,7 +5,7 @@ internal sealed class EventQueue
 {
     private const int EventsPerInstantMax = 200_000;
 
-    /// <summary>The limit on events: about thirty times as many as in a usual world.</summary>
+    /// <summary>The most events that one simulation may run: about thirty times as many as in a usual one.</summary>
     private const int EventsMax = 3_000_000;
 
     private readonly PriorityQueue<Action, (long At, long Order)> _events = new();

@@ -1,7 +1,7 @@
 namespace AkkaKv.Simulation.Engine;
 
 /// <summary>Thrown when a checker finds a broken invariant.</summary>
-/// <param name="checker">The short name of the checker that saw it.</param>
+/// <param name="checker">The short name of the checker that found the violation.</param>
 /// <param name="problem">A description of the violation.</param>
 internal sealed class InvariantViolation(string checker, string problem) : Exception($"{checker}: {problem}")
 {

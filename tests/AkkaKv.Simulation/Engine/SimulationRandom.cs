@@ -14,10 +14,10 @@ internal sealed class SimulationRandom(ulong seed)
         return mixed ^ (mixed >> 31);
     }
 
-    /// <summary>A number in [min, max].</summary>
+    /// <summary>Returns a random number from min to max, inclusive.</summary>
     public long Between(long min, long max) => min + (long)(Next() % (ulong)(max - min + 1));
 
-    /// <summary>True with this probability.</summary>
+    /// <summary>Returns true with the given probability.</summary>
     public bool Chance(double probability) => (Next() >> 11) * (1.0 / (1UL << 53)) < probability;
 
     public T Pick<T>(params ReadOnlySpan<T> choices) => choices[(int)Between(0, choices.Length - 1)];

@@ -5,13 +5,13 @@ namespace AkkaKv.Simulation.Engine;
 /// <summary>How much detail the trace records.</summary>
 internal enum TraceLevel
 {
-    /// <summary>Nothing, for speed. An interesting seed can be run again with a trace.</summary>
+    /// <summary>Trace nothing, for speed. An interesting seed can be run again with a trace.</summary>
     None,
 
-    /// <summary>Events, without single messages.</summary>
+    /// <summary>Trace the simulation's events, but not individual messages.</summary>
     Events,
 
-    /// <summary>Single messages, too.</summary>
+    /// <summary>Trace individual messages as well as events.</summary>
     Messages,
 }
 

@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Workloads;
 namespace AkkaKv.Simulation.Failures;
 
 /// <summary>A client publishes large messages as fast as a node accepts them, mostly while another node is slow or cut off.</summary>
-/// <remarks>It uses a replica, which relays each message to every data node. A master would also put it into the replication stream.</remarks>
+/// <remarks>The publisher connects to a replica, which relays each message to every data node. A master would also put it into the replication stream.</remarks>
 internal sealed class BulkPublisher(FaultContext scene, ClientLink link)
 {
     public static readonly Fault[] All =
@@ -12,7 +12,7 @@ internal sealed class BulkPublisher(FaultContext scene, ClientLink link)
 
     private const string Counted = "large messages";
 
-    /// <summary>The limit for a whole world, because each message costs milliseconds of real time.</summary>
+    /// <summary>The most large messages published in one simulation, because each costs milliseconds of real time.</summary>
     private const int MessagesMax = 80;
 
     private const long TimeoutMs = 2_000;

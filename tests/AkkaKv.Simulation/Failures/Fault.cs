@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Clusters;
 namespace AkkaKv.Simulation.Failures;
 
 /// <summary>A kind of fault, or something that an operator does while clients work.</summary>
-/// <param name="Name">Its name in traces, statistics and on the command line.</param>
+/// <param name="Name">The fault's name in traces, statistics and on the command line.</param>
 /// <param name="Happen">Applies the fault to a host or its surroundings. Returns false if it does not apply to that host now.</param>
 internal sealed record Fault(string Name, Func<FaultContext, Host, bool> Happen)
 {
@@ -13,6 +13,6 @@ internal sealed record Fault(string Name, Func<FaultContext, Host, bool> Happen)
     /// <summary>The minimum probability with which an eligible world draws this fault.</summary>
     public double ChanceMin { get; init; }
 
-    /// <summary>It happens once at the beginning of each round and acts until the world is healed, instead of being drawn for a burst.</summary>
+    /// <summary>Whether the fault starts at the beginning of each round and lasts until all faults are repaired, instead of being drawn for a burst.</summary>
     public bool LastsAllRound { get; init; }
 }

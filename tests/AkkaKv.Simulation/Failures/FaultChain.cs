@@ -56,7 +56,7 @@ internal sealed class FaultChain(FaultContext scene, Host victim, Queue<string> 
             return;
         }
 
-        // The next step comes during this one, or after the victim has recovered. Before the crash the victim should have worked for a while.
+        // The chain's next fault comes during this one, or after the victim host has recovered. Before the crash the victim should have worked for a while.
         var isTrouble = Troubles.Contains(name);
         var overlaps = steps.TryPeek(out var next) && (isTrouble || (Troubles.Contains(next) && scene.Random.Chance(0.7)));
         var gapMs = overlaps ? scene.Random.Between(0, 500) : 0;

@@ -19,7 +19,7 @@ internal sealed class FaultContext(ClusterWorld world, SimulationRandom random, 
     /// <summary>The names of the faults that this world has drawn.</summary>
     public IReadOnlyList<string> OwnFaults { get; init; } = [];
 
-    /// <summary>Short durations are as likely as long ones, on a logarithmic scale.</summary>
+    /// <summary>Draws a fault's duration. Short durations are as likely as long ones, on a logarithmic scale.</summary>
     public long DrawDurationMs() => Math.Min(_duration.AddedMs + random.Between(1, durationMaxMs >> random.Pick(0, 0, 0, 2, 5)), _duration.MaxMs);
 
     /// <summary>Causes faults whose durations lie between two bounds. Returns an action that repairs them earlier.</summary>
@@ -33,7 +33,7 @@ internal sealed class FaultContext(ClusterWorld world, SimulationRandom random, 
         return () => added.ForEach(Repair);
     }
 
-    /// <summary>Does something later, unless the world has been healed by then.</summary>
+    /// <summary>Runs an action after a delay, unless all faults have been repaired by then.</summary>
     public void Later(long delayMs, Action action)
     {
         var healings = _healings;
@@ -74,7 +74,7 @@ internal sealed class FaultContext(ClusterWorld world, SimulationRandom random, 
     /// <summary>Repairs a fault after a while, or when the world is healed.</summary>
     public void RepairAfter(long durationMs, Action repair)
     {
-        // A delegate of its own, because two repairs may be equal.
+        // Wrap the repair action in a new delegate, because the delegates of two repairs may be equal.
         Action once = () => repair();
         _repairs.Add(once);
         world.Queue.AfterMs(durationMs, () => Repair(once));
@@ -97,14 +97,14 @@ internal sealed class FaultContext(ClusterWorld world, SimulationRandom random, 
         repairs.ForEach(repair => repair());
     }
 
-    /// <summary>One of the items; null if there is none.</summary>
+    /// <summary>Picks a random item; null if there is none.</summary>
     public T? Pick<T>(IEnumerable<T> items)
         where T : class => items.ToList() is { Count: > 0 } list ? list[(int)random.Between(0, list.Count - 1)] : null;
 
-    /// <summary>One of several faults, mostly one of <see cref="OwnFaults"/>.</summary>
+    /// <summary>Picks one of the named faults at random, mostly one of <see cref="OwnFaults"/>.</summary>
     public string PickFault(string[] names) => (random.Chance(0.8) ? Pick(names.Intersect(OwnFaults)) : null) ?? random.Pick(names);
 
-    /// <summary>The hosts that fail together with one: its shard, or all sentinels, or all routers.</summary>
+    /// <summary>The hosts that fail together with a given host: its shard, or all sentinels, or all routers.</summary>
     public List<Host> GroupOf(Host host) =>
         host.HasData ? world.Monitoring.ShardOf(host) : [.. world.Hosts.Where(other => other.Plan.Roles == host.Plan.Roles)];
 

@@ -23,14 +23,14 @@ internal sealed class FaultSchedule
     private int _triggersLeft;
     private bool _isOn;
 
-    /// <param name="world">The cluster.</param>
-    /// <param name="random">Draws the kinds, the times and the targets.</param>
-    /// <param name="only">The names of the kinds; null: they are drawn.</param>
+    /// <param name="world">The simulated cluster that the faults hit.</param>
+    /// <param name="random">Draws the faults' kinds, times and targets.</param>
+    /// <param name="only">The names of the only faults to inject; null to choose them at random.</param>
     public FaultSchedule(ClusterWorld world, SimulationRandom random, IReadOnlyList<string>? only = null)
     {
         (_world, _random) = (world, random);
 
-        // A world has some twenty strikes, so with more than a handful of kinds each would happen only once.
+        // A simulation injects some twenty faults, so with more than a handful of kinds each would happen only once.
         var share = random.Pick(0.05, 0.08, 0.14);
         var fitting = Known.Where(kind => kind.Fits(world.Options)).ToList();
         _kinds = [.. fitting.Where(kind => only?.Contains(kind.Name) ?? random.Chance(Math.Max(share, kind.ChanceMin)))];
@@ -84,7 +84,7 @@ internal sealed class FaultSchedule
             return;
         }
 
-        // Many faults apply to one role only, and a world has too little time to waste a strike.
+        // Try other hosts: many faults apply to one role only, and a simulation is too short to waste a fault.
         for (var tries = 0; tries < TriesMax && !_scene.Cause(kind, host); tries++)
         {
             host = PickFocus();

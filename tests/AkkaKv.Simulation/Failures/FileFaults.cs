@@ -16,7 +16,7 @@ internal static class FileFaults
         new("restore-one-node", BackupRestore.RestoreOneNode) { Fits = BackupRestore.Fits },
     ];
 
-    /// <summary>The files with keys, except those that a node has put aside.</summary>
+    /// <summary>Whether a path is a file with keys, other than the copies that a node has put aside.</summary>
     public static bool IsDataFile(string path) =>
         (path.EndsWith("/dump.rdb", StringComparison.Ordinal) || path.Contains("/appendonlydir/", StringComparison.Ordinal))
         && !path.Contains("/kept/", StringComparison.Ordinal) && !path.Contains("/former", StringComparison.Ordinal);
@@ -30,15 +30,12 @@ internal static class FileFaults
 
         scene.World.Trace.Note(host.Name, $"has a flipped bit in {path} at offset {offset}");
 
-        // A flip in an annotation may change no data.
+        // A flipped bit in an annotation of the append-only file may change no data.
         var before = host.Disk.Mount().ReadAllBytes(path).AsSpan(0, (int)offset);
         return before[(before.LastIndexOf((byte)'\n') + 1)..] is [] or [(byte)'#', ..] ? null : path;
     });
 
-    /// <summary>
-    /// Across a restart of the machine such zeros look like an interrupted write, so the node must have served since the last one, and they do not outlast the
-    /// next.
-    /// </summary>
+    /// <summary>Zeroes the end of a data file. After a reboot such zeros would look like an interrupted write, so the node must have served since the last reboot, and the zeros do not outlast the next.</summary>
     private static bool ZeroEnd(FaultContext scene, Host host) => IsSound(scene, host) && Damage(scene, host, () =>
     {
         var path = host.Disk.ZeroEnd(path => IsDataFile(path) && path.EndsWith(".incr.aof", StringComparison.Ordinal), scene.Random.Pick(16, 512, 4_096));

@@ -17,7 +17,7 @@ internal sealed class LossBudget
     private Host? _forgetfulSentinel;
     private bool _isReckless;
 
-    /// <param name="world">The cluster.</param>
+    /// <param name="world">The simulated cluster whose nodes are tracked.</param>
     /// <param name="isReckless">Whether faults may hit several nodes of a shard at once.</param>
     public LossBudget(ClusterWorld world, bool isReckless)
     {
@@ -36,7 +36,7 @@ internal sealed class LossBudget
     public bool IsSuspect(Host node) => _suspectUntilMs.ContainsKey(node);
 
     /// <summary>Whether one more node may lose writes now. If so, it counts as having lost some until it is seen complete again.</summary>
-    /// <param name="node">The node.</param>
+    /// <param name="node">The node that a fault is about to hit.</param>
     /// <param name="durationMs">For how long the fault can go on causing losses.</param>
     public bool TrySpend(Host node, long durationMs = 0)
     {
@@ -78,7 +78,7 @@ internal sealed class LossBudget
     /// </summary>
     public void NoteRemoval() => MayNeedOperator |= _suspectUntilMs.Any(suspect => suspect.Value > _world.Queue.NowMs && LacksMember(suspect.Key));
 
-    /// <summary>The cluster has come to rest, with an operator's help if it needed any.</summary>
+    /// <summary>Records that the cluster has recovered, with an operator's help if it needed any.</summary>
     public void Settle()
     {
         (MayNeedOperator, _forgetfulSentinel) = (false, null);

@@ -13,8 +13,8 @@ internal enum PacketFate
 }
 
 /// <summary>Blocks the packets from one host to another.</summary>
-/// <param name="From">The sender.</param>
-/// <param name="To">The receiver.</param>
+/// <param name="From">The address of the host whose packets are blocked.</param>
+/// <param name="To">The address of the host that the blocked packets are for.</param>
 /// <param name="Port">Only packets of connections to this port, whichever side listens; null: all packets.</param>
 /// <param name="Effect">Whether the packets are dropped or rejected.</param>
 internal sealed record FirewallRule(string From, string To, int? Port, PacketFate Effect);
@@ -31,10 +31,10 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     private readonly List<TcpEnd> _ends = [];
     private int _connections;
 
-    /// <summary>The owner of an end has given it bytes to send. Checkers listen to it, as tcpdump would.</summary>
+    /// <summary>Raised when a process sends bytes on a TCP connection. Checkers listen to it, as tcpdump would.</summary>
     public event Action<TcpEnd, ReadOnlySpan<byte>>? Sent;
 
-    /// <summary>A connection was made; this is its client's end.</summary>
+    /// <summary>Raised when a connection is established, with the client's end of it.</summary>
     public event Action<TcpEnd>? Opened;
 
     /// <summary>A connection to this host and port was refused, by the host or by a firewall.</summary>
@@ -109,8 +109,8 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     /// <summary>Connects as TCP does, and repeats the first packet while it gets no answer.</summary>
     /// <param name="from">The host that connects.</param>
     /// <param name="to">The host that listens.</param>
-    /// <param name="port">Its port.</param>
-    /// <param name="timeoutUs">When to give up.</param>
+    /// <param name="port">The port to connect to.</param>
+    /// <param name="timeoutUs">The connect timeout in microseconds.</param>
     /// <param name="done">Gets the connection, or null and whether it was refused.</param>
     public void Connect(string from, string to, int port, long timeoutUs, Action<TcpEnd?, bool> done)
     {

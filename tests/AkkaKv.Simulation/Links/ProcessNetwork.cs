@@ -59,7 +59,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
 
     public void IsOwnHost(string other, Action<bool> done) => workers.Run(() => done(other == host));
 
-    /// <summary>The round may go on with other events for a moment.</summary>
+    /// <summary>The socket thread's round may handle other events for a moment before it ends.</summary>
     public bool TryAtEndOfRound(Action action)
     {
         if (life.IsInSocketEvent)

@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Links;
 /// <summary>A process's socket, over which the product's connections run unchanged.</summary>
 internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers workers) : ConnectedSocket
 {
-    /// <summary>Whether it throws an <see cref="InjectedDefect"/> when a connection takes it over.</summary>
+    /// <summary>Whether the socket throws an <see cref="InjectedDefect"/> when a connection takes it over.</summary>
     public bool IsDefective { get; init; }
 
     public override IPEndPoint RemoteEndPoint => IsDefective ? throw new InjectedDefect() : new(IPAddress.Parse(end.Peer.Host), end.Peer.Port);
@@ -46,7 +46,7 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
 
     protected override void Close() => end.Close();
 
-    /// <summary>Behaves as the epoll implementation does.</summary>
+    /// <summary>Simulated socket I/O that behaves like the epoll implementation.</summary>
     private sealed class Io : SocketIo
     {
         private readonly TcpEnd _end;

@@ -3,19 +3,19 @@ namespace AkkaKv.Simulation.Machines;
 /// <summary>The clocks and the speed of a machine. They outlive its processes, and faults change them.</summary>
 internal sealed class Hardware
 {
-    /// <summary>The time of day at true time 0.</summary>
+    /// <summary>The wall-clock time at which the simulation starts.</summary>
     public static readonly DateTimeOffset Origin = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>The rate of the monotonic clocks; 1 is exact.</summary>
     public double ClockRate { get; init; } = 1;
 
-    /// <summary>The monotonic clocks at true time 0.</summary>
+    /// <summary>The reading of the machine's monotonic clocks when the simulation starts.</summary>
     public long UptimeMs { get; init; }
 
     /// <summary>Hosts with the same number see each other's beacons, as containers with one network do. They share nothing else.</summary>
     public long Kernel { get; set; }
 
-    /// <summary>The error of the time of day.</summary>
+    /// <summary>How far the machine's wall clock is off, in milliseconds.</summary>
     public long DateErrorMs { get; set; }
 
     /// <summary>Time for which the machine was suspended. Only the lease clock and the time of day count it.</summary>

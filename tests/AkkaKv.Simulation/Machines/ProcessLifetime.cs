@@ -10,7 +10,7 @@ internal sealed class ProcessLifetime(EventQueue queue)
     private bool _isWakeUpPlanned;
     private int _pauses;
 
-    /// <summary>Killed or exited. Its code may still run to free memory, but nothing that it does has an effect.</summary>
+    /// <summary>Whether the process was killed or has exited. Its code may still run to free memory, but nothing that it does has an effect.</summary>
     public bool IsOver { get; private set; }
 
     public bool IsPaused => _pauses > 0;
@@ -43,7 +43,7 @@ internal sealed class ProcessLifetime(EventQueue queue)
         PlanWakeUp();
     }
 
-    /// <summary>Pauses may overlap. The process goes on after the last <see cref="Resume"/>.</summary>
+    /// <summary>Pauses the process. Pauses may overlap; it goes on after the last <see cref="Resume"/>.</summary>
     public void Pause() => _pauses++;
 
     /// <summary>Resumes the process. Threads wake in any order, so the waiting events run in random order.</summary>

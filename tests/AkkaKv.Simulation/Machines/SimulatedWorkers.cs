@@ -32,7 +32,7 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
         return timer;
     }
 
-    /// <summary>The caller cannot block, so it does the pending work itself.</summary>
+    /// <summary>A simulated thread cannot block, so the waiting caller runs the pending background work itself.</summary>
     public bool WaitUntil(Func<bool> isDone, TimeSpan timeout)
     {
         for (var steps = 0; !isDone(); steps++)
@@ -53,7 +53,7 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
         return true;
     }
 
-    /// <summary>Runs the oldest pending piece ahead of its time. False if there is none.</summary>
+    /// <summary>Runs the oldest pending piece of background work ahead of its time. False if there is none.</summary>
     public bool RunNext()
     {
         if (_pending.First is not { } first)

@@ -21,10 +21,10 @@ internal sealed class BulkWriter(FaultContext scene, WatchedMove move, ClientLin
 
     private const string Counted = "large writes during moves";
 
-    /// <summary>The limit for a whole world, because each write costs milliseconds of real time.</summary>
+    /// <summary>The most large writes in one simulation, because each costs milliseconds of real time.</summary>
     private const int WritesMax = 200;
 
-    /// <summary>Keeps what is written between two of the source's timer ticks within the tolerance of <see cref="MoveMemoryChecker"/>.</summary>
+    /// <summary>The pause between large writes. It keeps what is written between two of the source's timer ticks within the tolerance of <see cref="MoveMemoryChecker"/>.</summary>
     private const long PauseMs = 20;
 
     private const long TimeoutMs = 2_000;

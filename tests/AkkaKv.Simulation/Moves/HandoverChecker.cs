@@ -41,7 +41,7 @@ internal sealed class HandoverChecker
 
         if (move.State == WatchedMove.Connecting)
         {
-            // An offset predates the copy if a later query finds the move still connecting.
+            // A replication offset predates the copying of the slots if a later query finds the move still connecting.
             if (progress.LastRead is { } read && read.AtMs < move.AskedAtMs)
             {
                 progress.OffsetBeforeCopy = read.Offset;

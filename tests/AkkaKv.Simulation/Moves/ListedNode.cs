@@ -15,14 +15,14 @@ internal sealed record ListedNode(string Id, string Address, string[] Flags, str
 
     public bool IsDown => Flags.Contains("fail");
 
-    /// <summary>Empty if there was no reply, or an error.</summary>
+    /// <summary>Parses a CLUSTER NODES reply. The list is empty if there was no reply, or an error.</summary>
     public static List<ListedNode> Read(RespValue? reply) =>
     [
         .. (reply is { IsError: false } ? reply.Text : "").Split('\n').Select(line => line.Trim().Split(' ')).Where(words => words.Length >= FirstSlotColumn)
             .Select(words => new ListedNode(words[0], words[1].Split('@')[0], words[2].Split(','), words[3], ReadRanges(words[FirstSlotColumn..]))),
     ];
 
-    /// <summary>Reads words such as <c>7</c> and <c>10-20</c>.</summary>
+    /// <summary>Parses slot ranges such as <c>7</c> and <c>10-20</c>.</summary>
     public static List<SlotRange> ReadRanges(IEnumerable<string> words) =>
     [
         .. words.Select(word => Array.ConvertAll(word.Split('-'), number => int.Parse(number, CultureInfo.InvariantCulture)))

@@ -12,7 +12,7 @@ namespace AkkaKv.Simulation.Moves;
 /// </summary>
 internal sealed class MetadataChecker
 {
-    /// <summary>Its keys are written before the first fault, and never removed.</summary>
+    /// <summary>The prefix of the checked keys, which are written before the first fault and never removed.</summary>
     public const string KeyPrefix = "idle:";
 
     /// <summary>Idle times are whole seconds, and the dates of two hosts differ.</summary>

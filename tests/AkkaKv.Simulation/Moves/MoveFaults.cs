@@ -54,7 +54,7 @@ internal static class MoveFaults
         }
     }
 
-    /// <summary>Until the world is healed, strikes with a chance whenever a move enters a state. The action gets the move and its target.</summary>
+    /// <summary>Until all faults are repaired, runs a fault with some probability whenever a slot move enters a state. The action gets the move and its target.</summary>
     public static bool DuringMoves(FaultContext scene, Func<string, double> chanceOf, Action<FaultContext, WatchedMove, Host> strike)
     {
         scene.World.Moves.Entered += OnEntered;
@@ -70,7 +70,7 @@ internal static class MoveFaults
         }
     }
 
-    /// <summary>The chance of a link cut in a state. A cut affects the steps that follow it.</summary>
+    /// <summary>The probability of a link cut when a slot move enters a state. A cut affects the steps that follow it.</summary>
     private static double CutChance(string state) => state switch
     {
         WatchedMove.Connecting => 0.2,
@@ -79,7 +79,7 @@ internal static class MoveFaults
         _ => 0,
     };
 
-    /// <summary>The chance of a failover in a state. It matters most during the decision, which is rarely long enough to be observed.</summary>
+    /// <summary>The probability of a failover when a slot move enters a state. It matters most during the decision, which is rarely long enough to be observed.</summary>
     private static double FailoverChance(string state) => state switch
     {
         WatchedMove.Deciding => 0.8,

@@ -12,7 +12,7 @@ namespace AkkaKv.Simulation.Moves;
 /// </summary>
 internal sealed class MoveMemoryChecker(ClusterWorld world)
 {
-    /// <summary>The reported bytes include a piece of the copy, with values of up to 10 MB, and the writes since the source last looked.</summary>
+    /// <summary>The tolerance on a slot move's buffered bytes, which include a piece of the copy, with values of up to 10 MB, and the writes since the source last checked.</summary>
     private const long ToleranceBytes = 40 << 20;
 
     /// <summary>The connections on which a peer has reported that it is full and evicts nothing.</summary>
@@ -37,7 +37,7 @@ internal sealed class MoveMemoryChecker(ClusterWorld world)
             && Number("used_memory") - Number("mem_not_counted_for_evict") >= limit;
     }
 
-    /// <summary>Faults set <c>maxmemory</c> only to a few megabytes, where the bound is at its floor.</summary>
+    /// <summary>Checks the bound on a slot move's buffer. Faults set <c>maxmemory</c> only to a few megabytes, where the bound is at its floor.</summary>
     private void CheckBuffer(WatchedMove move)
     {
         var memoryBytes = world.Options.MaxMemoryBytes > 0 ? world.Options.MaxMemoryBytes : SimulatedProcessFacts.MachineMemoryBytes;
@@ -53,7 +53,7 @@ internal sealed class MoveMemoryChecker(ClusterWorld world)
     {
         if (end.Port == Topology.DataPort)
         {
-            // A reply that was sent in parts is missed.
+            // An INFO reply that was sent in several parts is not detected.
             if (bytes.IndexOf("# Memory\r\n"u8) is >= 0 and var start && bytes[start..].IndexOf("# Keyspace\r\n"u8) is >= 0 and var length
                 && IsFull(new NodeInfo(Encoding.ASCII.GetString(bytes.Slice(start, length)), world.Queue.NowMs)))
             {

@@ -11,7 +11,7 @@ internal static class MoveObstacles
 {
     private const long RetryMs = 200;
 
-    /// <summary>Longer than any pause, so that a change and its reversal stay on one connection, in order.</summary>
+    /// <summary>The timeout of the operator's commands. It exceeds any process pause, so that a change and its reversal stay on one connection, in order.</summary>
     private const long TimeoutMs = 60_000;
 
     public static readonly Fault[] All =
@@ -99,7 +99,7 @@ internal static class MoveObstacles
         });
     }
 
-    /// <summary>This fault costs half a minute of waiting, so not every round has it.</summary>
+    /// <summary>Puts a firewall between the shards. This costs half a minute of waiting, so not every round has it.</summary>
     private static bool SeparateShards(FaultContext scene)
     {
         var world = scene.World;

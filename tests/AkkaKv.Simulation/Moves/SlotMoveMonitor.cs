@@ -29,7 +29,7 @@ internal sealed class SlotMoveMonitor
         world.Ended += host => _active.RemoveAll(move => move.Source == host);
     }
 
-    /// <summary>A source has reported on a move.</summary>
+    /// <summary>Raised when a source node reports the status of a slot move.</summary>
     public event Action<WatchedMove>? Reported;
 
     /// <summary>Raised when a move is reported in a new state.</summary>
@@ -75,7 +75,7 @@ internal sealed class SlotMoveMonitor
                 return;
             }
 
-            // A move that is stuck is asked less often.
+            // A slot move that is stuck is polled less often.
             _world.Queue.AfterMs(Math.Clamp((_world.Queue.NowMs - _changedAtMs[source]) / 20, PeriodMinMs, PeriodMaxMs), () => Poll(source, link));
         });
     }

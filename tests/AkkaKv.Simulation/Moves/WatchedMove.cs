@@ -22,7 +22,7 @@ internal sealed class WatchedMove(string id, Host source, IReadOnlyList<SlotRang
 
     public string State { get; set; } = "";
 
-    /// <summary>The last obstacle, or why the move has failed.</summary>
+    /// <summary>The slot move's last reported obstacle, or why it has failed.</summary>
     public string Message { get; set; } = "";
 
     public long KeysSent { get; set; }

@@ -17,10 +17,10 @@ internal sealed class NodeInfo(string text, long askedAtMs)
 
     public QuorumReport? Quorum => QuorumReport.TryRead(this["quorum_standing"]);
 
-    /// <summary>A master that may write, or a replica whose link is up.</summary>
+    /// <summary>Whether the node is a master that may write, or a replica whose link is up.</summary>
     public bool IsAtWork => IsMaster ? this["write_lease"] == "held" && this["quorum_serving"] != "0" : this["master_link_status"] == "up";
 
-    /// <summary>A field's value; empty if it is missing.</summary>
+    /// <summary>The value of an INFO field; empty if it is missing.</summary>
     public string this[string field]
     {
         get
@@ -43,17 +43,17 @@ internal sealed class Monitoring(ClusterWorld world)
     private readonly Dictionary<string, string> _shardNames = [];
     private SlotMap? _map;
 
-    /// <summary>A node has answered.</summary>
+    /// <summary>Raised when a data node answers the INFO poll.</summary>
     public event Action<Host, NodeInfo>? Heard;
 
-    /// <summary>The masters that serve.</summary>
+    /// <summary>The masters that are currently serving clients.</summary>
     public IEnumerable<Host> Masters => world.DataHosts.Where(host => InfoOf(host) is { IsMaster: true, IsAtWork: true });
 
     /// <summary>The shards that have slots, by the map that a sentinel sent last, and no master that serves.</summary>
     public IEnumerable<string> UnservedShards =>
         _map?.Shards.Where(shard => _map.RangesOf(shard).Count > 0 && !Masters.Any(master => _shardNames.GetValueOrDefault(master.Address) == shard)) ?? [];
 
-    /// <summary>The last answer; null if the last question got none, or the process has ended since.</summary>
+    /// <summary>A node's last INFO reply; null if the last poll got none, or the process has ended since.</summary>
     public NodeInfo? InfoOf(Host host) => _infos.GetValueOrDefault(host);
 
     /// <summary>Whether a data node waits for the sentinels to give it a shard. Such a node calls itself a master, and needs no lease.</summary>

@@ -44,7 +44,7 @@ internal static class NodeActions
         return true;
     }
 
-    /// <summary>The manual's steps: start the new node with the new list, tell the master, and write the list into the other members' files.</summary>
+    /// <summary>Replaces a quorum member by the manual's steps: start the new node with the new list, tell the master, and write the list into the other members' files.</summary>
     private static bool ReplaceMember(FaultContext scene, Host host)
     {
         var world = scene.World;
@@ -62,7 +62,7 @@ internal static class NodeActions
         return true;
     }
 
-    /// <summary>Repeats the order until a master serves with the new members, and then stops the former one.</summary>
+    /// <summary>Repeats the command to change the quorum until a master serves with the new members, and then stops the replaced node.</summary>
     private static void FinishReplacement(ClusterWorld world, Host former)
     {
         const long RetryMs = 2_000;

@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Runner;
 
-/// <summary>The command line: many worlds, or one in detail.</summary>
+/// <summary>The simulator's command line, which runs many simulations, or one in detail.</summary>
 internal static class ClusterCommand
 {
     private const string Usage = """

@@ -20,7 +20,7 @@ internal sealed record SimulationBatchPlan
 
     public WorldFilter Filter { get; init; } = new("");
 
-    /// <summary>The only kinds of faults; null: each seed draws its own.</summary>
+    /// <summary>The names of the only faults to inject; null lets each seed choose its own.</summary>
     public IReadOnlyList<string>? Faults { get; init; }
 }
 
@@ -37,7 +37,7 @@ internal sealed class SimulationBatch(SimulationBatchPlan plan, TextWriter outpu
     private int _done;
     private int _failed;
 
-    /// <summary>Prints failures as they happen, and a report. False if a promise was broken.</summary>
+    /// <summary>Runs the simulations, and prints failures as they happen and a final report. Returns false if an invariant was violated.</summary>
     public bool Run()
     {
         _watch.Start();

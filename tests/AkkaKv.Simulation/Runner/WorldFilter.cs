@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Clusters;
 namespace AkkaKv.Simulation.Runner;
 
 /// <summary>Chooses seeds by what their worlds have. It changes no world, so a seed that it finds fails without it, too.</summary>
-/// <param name="text">Such as <c>shards,drain/move-slots</c>: all terms must hold, and a slash separates alternatives.</param>
+/// <param name="text">A filter on features, such as <c>shards,drain/move-slots</c>: all terms must hold, and a slash separates alternatives.</param>
 internal sealed class WorldFilter(string text)
 {
     private const ulong SkippedMax = 200_000;

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A master gives its role away, and a client behind the router counts on without an error.</summary>
+/// <summary>A master hands its role over, while a client behind the router keeps incrementing a counter without an error.</summary>
 public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]
@@ -55,7 +55,7 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         var (master, replicas) = (Master, Replicas);
         var client = new CountingClient(World.Queue, Connect(Router), "counter");
 
-        // Longer than the master holds writes back for its successor.
+        // Pause the chosen successor for longer than the master holds writes back for it.
         World.Logged += PauseWhenSelected;
         Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster"));
         World.Run(2_000);

@@ -18,7 +18,7 @@ public sealed class DefectTests(ITestOutputHelper output) : ScriptedTest(output)
         Assert.Equal("1", Ask(replica, "CLIENT", "KILL", "TYPE", "MASTER"));
         AwaitLog(replica, Defect);
 
-        // Sooner than the sentinels could do anything about it.
+        // The replication link must come back sooner than the sentinels could react.
         Await("the link", () => Info(replica, "replication", "master_link_status") == "up", timeoutMs: 3_000);
     }
 

@@ -84,7 +84,7 @@ public sealed class FencingTests(ITestOutputHelper output) : ScriptedTest(output
             World.Run(500);
             Pause(all);
 
-            // Longer than any lease.
+            // Wait longer than any write lease lasts.
             World.Run(2_000);
             Resume(all);
         }

@@ -8,7 +8,7 @@ namespace AkkaKv.Simulation.Scripted;
 /// </summary>
 public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTest(output)
 {
-    /// <summary>Time for news to reach every node.</summary>
+    /// <summary>The time for a change of the cluster's state to reach every node.</summary>
     private const long NewsMs = 2_000;
 
     private static readonly ClusterOptions TwoShards = new()
@@ -148,7 +148,7 @@ public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTe
         Assert.Equal("OK", Ask(Router, "SET", "hello", "kept"));
         var master = Master;
 
-        // The sentinel does not see the port closed.
+        // Pause the sentinel, so that it does not see the node's port closed.
         Pause(Sentinel);
         Kill(master);
         master.Wipe();

@@ -61,7 +61,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
         World.Logged += (_, line) => isMet |= line.StartsWith($"+slave slave {stray.Plan.DataAddress}", StringComparison.Ordinal)
             && line.Contains("@ shard2", StringComparison.Ordinal);
 
-        // Without a master of its own, no sentinel corrects it.
+        // While the stray node's own shard has no master, no sentinel corrects that node.
         Kill([.. World.Monitoring.ShardOf(stray).Except([stray])]);
         Assert.Equal("OK", Ask(stray, "REPLICAOF", followed.Address, $"{Topology.DataPort}"));
         Kill([.. World.Monitoring.ShardOf(followed).Except([followed, MasterOf("shard2")])]);

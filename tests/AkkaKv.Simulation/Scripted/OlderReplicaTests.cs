@@ -62,7 +62,7 @@ public sealed class OlderReplicaTests(ITestOutputHelper output) : ScriptedTest(o
         using var refused = Synchronize(master, "9.0.0", earlier);
         Assert.Matches("-NOMASTERLINK .*too-new", Receive(refused));
 
-        // The state is the same as after a start with this release's files.
+        // A peer that is fully caught up is refused too. That state is the same as after a start with this release's files.
         var offset = long.Parse(Info(master, "replication", "master_repl_offset")) + 1;
         using var level = Synchronize(master, "9.0.0", earlier, Info(master, "replication", "master_replid"), offset);
         Assert.Matches("-NOMASTERLINK .*too-new", Receive(level));

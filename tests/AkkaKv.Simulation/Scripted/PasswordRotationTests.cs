@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>The procedures of docs/rotation.md.</summary>
+/// <summary>Tests the password rotation procedures of docs/rotation.md.</summary>
 public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordTest(output)
 {
     private static readonly ClusterOptions TwoShards = new() { Layout = Layout.DeclaredShards, Shards = 2 };

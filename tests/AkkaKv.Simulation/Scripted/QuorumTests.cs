@@ -57,7 +57,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
         AwaitPresent("3/3");
         Assert.Equal("OK", Ask(Router, "CONFIG", "REWRITE"));
 
-        // Of four nodes two would not be enough.
+        // The two nodes left are a majority only because the quorum has three members again, not four.
         Kill(replicas[..2]);
         Assert.Equal("OK", Ask(Router, "SET", "key", "value"));
         AwaitPresent("2/3");

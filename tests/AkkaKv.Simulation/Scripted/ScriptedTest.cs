@@ -52,7 +52,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
         AwaitClusterId();
     }
 
-    /// <summary>Starts the processes.</summary>
+    /// <summary>Starts the cluster's processes, without waiting until it is healthy.</summary>
     private protected void Launch(ClusterOptions options)
     {
         _world = new ClusterWorld(options, new SimulationRandom(Seed), TraceLevel.Events);
@@ -71,7 +71,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
         return cluster;
     }
 
-    /// <summary>A data node, counted from 1.</summary>
+    /// <summary>The data node with the given number, counted from 1.</summary>
     private protected Host Node(int number) => World.Hosts.Where(host => host.HasData).ElementAt(number - 1);
 
     private protected Host MasterOf(string name)
@@ -83,7 +83,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
     private protected static ClientLink Connect(Host host) =>
         host.World.Cli.Connect(host, host.HasData ? Topology.DataPort : host.HasSentinel ? Topology.SentinelPort : Topology.RouterPort);
 
-    /// <summary>The reply to a command on a connection of its own.</summary>
+    /// <summary>Sends a command on a new connection, and returns the reply.</summary>
     private protected RespValue Call(Host host, params string[] command) =>
         TryCall(host, command) ?? throw new TimeoutException($"{host} does not answer {string.Join(' ', command)}");
 
@@ -113,11 +113,11 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
 
     private protected void AwaitOrder(ClusterWorld? cluster = null) => Assert.Null(new ConvergenceChecker(cluster ?? World).Await(PatienceMs));
 
-    /// <summary>A handover fails between a node that has learned the id and one that has not.</summary>
+    /// <summary>Waits until all nodes know the cluster id. A handover fails between a node that has learned it and one that has not.</summary>
     private protected void AwaitClusterId(ClusterWorld? cluster = null) =>
         Await("the cluster id at all data nodes", () => (cluster ?? World).DataHosts.All(node => ClusterIds.IsId(Info(node, "replication", "cluster_id"))));
 
-    /// <summary>SIGKILL. The processes stay down until <see cref="Restart"/>.</summary>
+    /// <summary>Sends SIGKILL to the hosts' processes. They stay down until <see cref="Restart"/>.</summary>
     private protected static void Kill(params Host[] hosts)
     {
         foreach (var host in hosts)
@@ -127,7 +127,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
         }
     }
 
-    /// <summary>SIGTERM. The processes stay down until <see cref="Restart"/>.</summary>
+    /// <summary>Sends SIGTERM to the hosts' processes. They stay down until <see cref="Restart"/>.</summary>
     private protected static void Terminate(params Host[] hosts)
     {
         foreach (var host in hosts)
@@ -137,7 +137,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
         }
     }
 
-    /// <summary><see cref="Terminate"/>, and waits for their end.</summary>
+    /// <summary>Calls <see cref="Terminate"/>, and waits for the processes to exit.</summary>
     private protected void Stop(params Host[] hosts)
     {
         Terminate(hosts);
@@ -146,10 +146,10 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
 
     private protected static void Restart(params Host[] hosts) => Array.ForEach(hosts, host => host.Release());
 
-    /// <summary>SIGSTOP.</summary>
+    /// <summary>Pauses the hosts' processes, as SIGSTOP does.</summary>
     private protected static void Pause(params Host[] hosts) => Array.ForEach(hosts, host => host.Process!.Life.Pause());
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Resumes the hosts' paused processes, as SIGCONT does.</summary>
     private protected void Resume(params Host[] hosts) => Array.ForEach(hosts, host => host.Process!.Life.Resume(World.Random));
 
     private protected static string PathOf(Host host, string name) => $"/data/{host.Name}/{name}";

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A cluster in three zones.</summary>
+/// <summary>Tests outages of a zone in a cluster that spans three zones.</summary>
 public sealed class ZoneOutageTests(ITestOutputHelper output) : ZoneTest(output)
 {
     [Fact]

@@ -10,7 +10,7 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
     /// <summary>Keys in different halves of the slot range.</summary>
     private protected static readonly string[] Keys = ["a", "b"];
 
-    /// <summary>What the sentinels have logged about repairs.</summary>
+    /// <summary>The sentinels' log lines about spreading shards over the zones.</summary>
     private protected List<string> Repairs { get; } = [];
 
     private protected string CurrentLayout =>
@@ -65,7 +65,7 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
         }
     }
 
-    /// <summary>The master, and the replicas that count.</summary>
+    /// <summary>A shard's master, and those of its replicas that count as members.</summary>
     private protected IEnumerable<Host> MembersOf(Host master) =>
         (World.Options.HasQuorum
             ? World.Monitoring.ShardOf(master)
@@ -75,7 +75,7 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
 
     private protected string Plan() => string.Join('\n', Call(Sentinel, "SENTINEL", "PLAN").Items.Select(line => line.Text));
 
-    /// <summary>Clients write to all shards meanwhile. They must get no error and lose no write.</summary>
+    /// <summary>Runs a scenario while clients write to all shards. They must get no error and lose no write.</summary>
     private protected void UnderWrites(Action story)
     {
         var clients = Keys.Select(key => new CountingClient(World.Queue, Connect(Router), $"{{{key}}}count") { PauseMs = 100 }).ToList();

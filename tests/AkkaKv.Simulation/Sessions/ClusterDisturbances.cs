@@ -12,7 +12,7 @@ internal sealed class ClusterDisturbances(ClusterWorld world)
 
     private Host? _drained;
 
-    /// <summary>Does something after every pause of about this length, for as long as the world runs.</summary>
+    /// <summary>Repeats a disturbance after every pause of about this length, for as long as the simulation runs.</summary>
     public void Repeat(long pauseMs, Action upheaval) => world.Queue.AfterMs(world.Random.Between(pauseMs / 2, pauseMs * 3 / 2), () =>
     {
         upheaval();

@@ -21,7 +21,7 @@ public sealed class StateDirectoryTests
             var votes = Votes();
             votes.Write("old"u8);
 
-            // Create, write, fsync and rename; the directory's fsync does not follow.
+            // Crash after four disk calls: create, write, fsync and rename. The directory's fsync does not follow.
             disk.CrashAfter(4, disk.Unmount);
             Assert.ThrowsAny<IOException>(() => votes.Write("new"u8));
 

@@ -35,7 +35,7 @@ internal sealed class Client
     /// <summary>Whether the next request uses the connection of the last one.</summary>
     public bool IsConnected => Link is { IsOpen: true };
 
-    /// <summary>Added to the timeout, for requests that block or have long replies.</summary>
+    /// <summary>Extra time added to the client's timeout, for requests that block or have long replies.</summary>
     public long ExtraTimeoutMs { get; init; }
 
     public void Send(Request request, Action<RequestResult> done) => Send([request], answers => done(answers[0]));
@@ -50,7 +50,7 @@ internal sealed class Client
         Link = null;
     }
 
-    /// <summary>Gives the connection to use; null: no master was found.</summary>
+    /// <summary>Finds a server and passes the connection to a callback; null if no master was found.</summary>
     private void Connect(int attempts, Action<ClientLink?> then)
     {
         if (IsConnected)

@@ -41,7 +41,7 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
         }
     });
 
-    /// <summary>Comes before the reads, which would remove the expired keys that a node has failed to remove by itself.</summary>
+    /// <summary>Counts the keys. This comes before the final reads, which would remove the expired keys that a node has failed to remove by itself.</summary>
     private void CountKeys(long size, int attempt) => Scan("0", [], listed => Ask(["DBSIZE"], after =>
     {
         if (size == listed.Count)
@@ -50,7 +50,7 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
             return;
         }
 
-        // Eviction and late writes change the number, too, and while slots move the shards are not counted at one moment.
+        // Eviction and late writes change the key count, too, and while slots move the shards are not counted at one moment.
         var hasRemovedKeys = after.Result.Integer == listed.Count && size > listed.Count && context.Target.Eviction == EvictionPolicy.NoEviction;
         if (attempt == CountAttemptsMax || (hasRemovedKeys && context.Target.KeepsAcknowledgedWrites))
         {

@@ -5,7 +5,7 @@ internal interface ICheckedKeys
 {
     IReadOnlyList<string> Keys { get; }
 
-    /// <summary>Reads that show everything about the keys.</summary>
+    /// <summary>The read requests that show the complete final state of the checked keys.</summary>
     IEnumerable<Request> FinalReads { get; }
 
     /// <summary>Checks one of <see cref="FinalReads"/> that was executed after all clients had stopped.</summary>

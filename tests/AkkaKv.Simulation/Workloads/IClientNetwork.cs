@@ -5,7 +5,7 @@ internal interface IClientNetwork
 {
     /// <summary>Begins to connect. Bytes that are sent meanwhile leave when the connection is made.</summary>
     /// <param name="host">The server's address.</param>
-    /// <param name="port">Its port.</param>
+    /// <param name="port">The server's port.</param>
     /// <param name="received">Gets the bytes that arrive, split anywhere.</param>
     /// <param name="closed">
     /// Called once if the connection fails or the server ends it. Its argument is false if it was never made, so that the server got nothing.
@@ -13,7 +13,7 @@ internal interface IClientNetwork
     IClientSocket Connect(string host, int port, Action<byte[]> received, Action<bool> closed);
 }
 
-/// <summary>A client's connection.</summary>
+/// <summary>A simulated client's connection to a server.</summary>
 internal interface IClientSocket
 {
     /// <summary>Whether the connection was broken, and not closed by the server.</summary>
@@ -21,6 +21,6 @@ internal interface IClientSocket
 
     void Send(ReadOnlySpan<byte> bytes);
 
-    /// <summary>No callback follows. What was sent may still arrive at the server, much later.</summary>
+    /// <summary>Closes the connection; no callback follows. What was sent may still arrive at the server, much later.</summary>
     void Close();
 }

@@ -5,10 +5,10 @@ namespace AkkaKv.Simulation.Workloads;
 /// <summary>What a client may conclude about its request.</summary>
 internal enum Outcome
 {
-    /// <summary>It was executed once, and the reply is its result.</summary>
+    /// <summary>The request was executed once, and the reply is its result.</summary>
     Executed,
 
-    /// <summary>No part of it was executed, and none will be.</summary>
+    /// <summary>No part of the request was executed, and none will be.</summary>
     Refused,
 
     /// <summary>The request may have been executed, or may still be at any time, but at most once.</summary>
@@ -16,11 +16,11 @@ internal enum Outcome
 }
 
 /// <summary>How a request ended.</summary>
-/// <param name="Request">The request.</param>
-/// <param name="Outcome">What the reply means.</param>
-/// <param name="Reply">The reply; null: none came.</param>
-/// <param name="Server">The address that it was sent to.</param>
-/// <param name="SentMs">The true time at which it was sent.</param>
+/// <param name="Request">The request that the client sent.</param>
+/// <param name="Outcome">Whether the request was executed, was refused, or has an unknown outcome.</param>
+/// <param name="Reply">The server's reply; null if none came.</param>
+/// <param name="Server">The address of the server that the request was sent to.</param>
+/// <param name="SentMs">The true time at which the request was sent.</param>
 /// <param name="EndedMs">The true time of the reply, or at which the client gave up.</param>
 internal sealed record RequestResult(Request Request, Outcome Outcome, RespValue? Reply, string Server, long SentMs, long EndedMs)
 {

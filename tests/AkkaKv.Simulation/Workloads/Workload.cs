@@ -21,10 +21,10 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     private readonly Dictionary<ModuleKind, long> _moduleWrites = options.ModuleKinds.ToDictionary(kind => kind, _ => 0L);
     private readonly List<SearchedDocuments> _searched = [];
 
-    /// <summary>The writes that were acknowledged.</summary>
+    /// <summary>The number of writes that were acknowledged.</summary>
     public long Acknowledged => _context.Acknowledged;
 
-    /// <summary>The writes with an unknown outcome.</summary>
+    /// <summary>The number of writes whose outcome is unknown.</summary>
     public long Unknown => _context.Unknown;
 
     /// <summary>
@@ -32,7 +32,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     /// </summary>
     public IReadOnlyDictionary<ModuleKind, long> ModuleWrites => _moduleWrites;
 
-    /// <summary>The queries whose results were compared with a scan. One that fails shows nothing.</summary>
+    /// <summary>The number of search queries whose results were compared with a scan. Failed queries do not count.</summary>
     public long ComparedSearches => _searched.Sum(documents => documents.Compared);
 
     /// <summary>The true time of the last acknowledged write.</summary>
@@ -94,7 +94,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         new FinalCheck(_context, random.Fork(), done).Start();
     }
 
-    /// <summary>Frees the native memory of the reference.</summary>
+    /// <summary>Frees the native memory of the reference engine.</summary>
     public void Dispose() => _reference.Dispose();
 
     private void Start(WorkloadKind kind, SimulationRandom chance, long pauseMs)

@@ -25,7 +25,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
 
     public Trace Trace { get; } = trace;
 
-    /// <summary>Everything that is checked at the end.</summary>
+    /// <summary>All sets of keys that are verified at the end of the simulation.</summary>
     public List<ICheckedKeys> Checked { get; } = [];
 
     public bool IsStopped { get; set; }

@@ -22,7 +22,7 @@ internal enum WorkloadKind
     Cache,
     ColdKeys,
 
-    /// <summary>Cold keys, and a subscriber to their keyspace events. It sets notify-keyspace-events.</summary>
+    /// <summary>A client of write-once keys, and a subscriber to their keyspace events. It sets notify-keyspace-events.</summary>
     KeyspaceEvents,
     MultiKey,
     KeyExpiry,
@@ -61,7 +61,7 @@ internal sealed record WorkloadOptions
 {
     public IReadOnlyList<WorkloadKind> Kinds { get; init; } = Enum.GetValues<WorkloadKind>();
 
-    /// <summary>Each adds one client, whose requests come on top of <see cref="RequestsPerSecond"/>.</summary>
+    /// <summary>The module types in the workload. Each adds one client, whose requests come on top of <see cref="RequestsPerSecond"/>.</summary>
     public IReadOnlyList<ModuleKind> ModuleKinds { get; init; } = [];
 
     /// <summary>Further clients write indexed documents, search them, and create and drop indexes. They need database 0.</summary>
@@ -88,7 +88,7 @@ internal sealed record WorkloadOptions
     /// <summary>Clients also use commands of Redis 8.8 and Valkey 9.1.</summary>
     public bool HasNewerCommands { get; init; }
 
-    /// <summary>The version by which all nodes and the reference reply.</summary>
+    /// <summary>The Redis version whose replies all nodes and the reference engine imitate.</summary>
     public RedisVersion RedisVersion { get; init; }
 
     /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
@@ -104,7 +104,7 @@ internal sealed record WorkloadOptions
         .. TimeoutMaxMs >= 8000 ? (string[])["patient-clients"] : [],
     ];
 
-    /// <summary>Leaves most kinds out, so that the others get enough requests to reach rare states (swarm testing).</summary>
+    /// <summary>Draws a random workload. It leaves most kinds of client out, so that the others get enough requests to reach rare states (swarm testing).</summary>
     public static WorkloadOptions Draw(SimulationRandom random)
     {
         var share = random.Pick(0.15, 0.3, 0.6);

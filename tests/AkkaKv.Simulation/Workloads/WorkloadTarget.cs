@@ -20,7 +20,7 @@ internal sealed record WorkloadTarget
 
     public bool HasShards { get; init; }
 
-    /// <summary>The Unix time at true time 0.</summary>
+    /// <summary>The Unix time at which the simulation starts.</summary>
     public required long UnixStartMs { get; init; }
 
     /// <summary>The most by which any node's time of day ever differs from the true one, drift and jumps included. Less than a day.</summary>

@@ -7,7 +7,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>CONFIG GET and SET.</summary>
+/// <summary>Tests CONFIG GET and CONFIG SET.</summary>
 public sealed class ConfigCommandTests : IDisposable
 {
     private readonly TestNode _node = new();

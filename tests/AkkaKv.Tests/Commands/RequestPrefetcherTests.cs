@@ -19,7 +19,7 @@ public sealed class RequestPrefetcherTests : IDisposable
         _looking.Dispose();
     }
 
-    /// <summary>Requests in words; # is replaced by the number of the request.</summary>
+    /// <summary>Sample pipelines of blank-separated requests; # is replaced by the number of the request.</summary>
     public static TheoryData<string[]> Pipelines => new()
     {
         { ["SPOP set"] },

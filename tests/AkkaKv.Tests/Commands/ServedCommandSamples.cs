@@ -5,22 +5,22 @@ namespace AkkaKv.Tests.Commands;
 /// <summary>The type of a reply in RESP2 and RESP3.</summary>
 internal enum ReplyShape
 {
-    /// <summary>None: the connection is handed over or ends.</summary>
+    /// <summary>The command has no reply: the connection is handed over or ends.</summary>
     None,
 
-    /// <summary>The simple string OK.</summary>
+    /// <summary>The reply is the simple string OK.</summary>
     Ok,
 
-    /// <summary>Another simple string.</summary>
+    /// <summary>The reply is a simple string other than OK.</summary>
     Simple,
 
-    /// <summary>An integer.</summary>
+    /// <summary>The reply is an integer.</summary>
     Integer,
 
     /// <summary>An integer in RESP2, a boolean in RESP3.</summary>
     Boolean,
 
-    /// <summary>A bulk string.</summary>
+    /// <summary>The reply is a bulk string.</summary>
     Bulk,
 
     /// <summary>A bulk string in RESP2, verbatim text in RESP3.</summary>
@@ -32,10 +32,10 @@ internal enum ReplyShape
     /// <summary>A bulk string in RESP2, an array in RESP3.</summary>
     TextOrArray,
 
-    /// <summary>Null.</summary>
+    /// <summary>The reply is a null.</summary>
     Null,
 
-    /// <summary>An array.</summary>
+    /// <summary>The reply is an array.</summary>
     Array,
 
     /// <summary>An array of pairs in RESP2, a map in RESP3.</summary>
@@ -55,10 +55,10 @@ internal enum ReplyShape
 /// <param name="Row">The command's full name.</param>
 /// <param name="Request">The request, its arguments divided by blanks.</param>
 /// <param name="Shape">The expected type of the reply.</param>
-/// <param name="Before">Requests that come first.</param>
+/// <param name="Before">The requests that must run before the sample request.</param>
 internal sealed record CommandSample(string Row, string Request, ReplyShape Shape, params string[] Before)
 {
-    /// <summary>All that a node must have executed before the request.</summary>
+    /// <summary>All requests that a node must have executed before the sample request.</summary>
     public IEnumerable<string> Preparation => ["SET s abc", "SET n 5", "SET t x EX 100", .. Before];
 }
 

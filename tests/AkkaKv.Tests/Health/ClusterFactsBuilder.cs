@@ -56,7 +56,7 @@ internal sealed class ClusterFactsBuilder
 
     public ClusterFactsBuilder AskedAt(NodeReport own) => Do(() => Own = own);
 
-    /// <summary>The views pass through their JSON, as between two releases.</summary>
+    /// <summary>Diagnoses the cluster. The sentinels' views pass through their JSON form, as between two releases.</summary>
     public ClusterStatus Diagnose()
     {
         PeerOutlook[] peers = [.. Three.Select(i => new PeerOutlook(_sentinels[i].Address, _deadSentinels.Contains(i), false) { Id = _sentinels[i].Id })];

@@ -17,7 +17,7 @@ internal sealed unsafe class LimitedMemory : MemorySource
     /// <summary>How many allocations were refused.</summary>
     public int Refusals { get; private set; }
 
-    /// <summary>The last range whose pages were given back.</summary>
+    /// <summary>The last address range whose pages were released to the operating system.</summary>
     public (long Start, long End) Released { get; private set; }
 
     public override byte* Map(nuint size) => Take((byte*)NativeMemory.AlignedAlloc(Check(size), size), size, zeroed: true);

@@ -12,7 +12,7 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
     private readonly byte[] _bytes = new byte[20_000];
     private long _nowMs;
 
-    /// <summary>The store, of three databases.</summary>
+    /// <summary>The store under test, with three databases.</summary>
     public Store Store { get; } = new(3, (ulong)seed, guarded: true);
 
     /// <summary>The expected contents of each database.</summary>
@@ -25,7 +25,7 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
         Store.Dispose();
     }
 
-    /// <summary>Random operations, compared now and then; removes everything in the end.</summary>
+    /// <summary>Runs random operations, compares the store with the model now and then, and removes all keys in the end.</summary>
     public void Execute(int operations)
     {
         for (var i = 0; i < operations; i++)

@@ -25,7 +25,7 @@ public sealed class TableTests : IDisposable
         var resizes = 0;
         for (var i = 0; i < 400_000; i++)
         {
-            // Up to 200,000 keys, then down to none.
+            // The table grows to 200,000 keys, then shrinks to none.
             if (i < 200_000)
             {
                 _database.SetString(Numbered(i), "v"u8, Database.NoExpiry);

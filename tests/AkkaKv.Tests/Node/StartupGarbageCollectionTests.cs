@@ -3,7 +3,7 @@ using AkkaKv.Tests.Protocol;
 
 namespace AkkaKv.Tests.Node;
 
-/// <remarks>It stops all threads, so no other test runs beside it.</remarks>
+/// <remarks>A garbage collection stops all threads, so no other test runs beside these.</remarks>
 [Collection(AllocationCollection.Name)]
 public sealed class StartupGarbageCollectionTests
 {

@@ -257,7 +257,7 @@ public sealed class TcpConnectionTests
         var session = await connecting;
         var connection = new EchoConnection(SystemSocket.Outgoing(socket, session), new TrafficCounters());
 
-        // As when another thread closes the connection after this one has found it open.
+        // Simulates another thread closing the connection after this thread has found it open.
         session.Dispose();
         if (sends)
         {
@@ -293,7 +293,7 @@ public sealed class TcpConnectionTests
     /// <summary>How many rounds a race test runs. Each round has a new connection, and a TLS handshake costs as much as many rounds without one.</summary>
     private static int RoundsFor(TransportKind way) => way is TransportKind.AcceptedTls or TransportKind.OutgoingTls ? 20 : 50;
 
-    /// <summary>How bytes get through the socket.</summary>
+    /// <summary>The kind of socket and I/O path that a connection test uses.</summary>
     public enum TransportKind
     {
         Accepted,
@@ -424,7 +424,7 @@ public sealed class TcpConnectionTests
         }
     }
 
-    /// <summary>Sends back what it receives.</summary>
+    /// <summary>A TCP connection that sends back what it receives.</summary>
     private sealed class EchoConnection : TcpConnection
     {
         public EchoConnection(Socket socket, TrafficCounters traffic, bool isOutgoing, TlsContext? tls)

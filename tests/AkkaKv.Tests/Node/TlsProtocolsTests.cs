@@ -4,7 +4,7 @@ using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Versions and ciphers in the words of redis.conf.</summary>
+/// <summary>Tests TLS versions and ciphers as redis.conf names them.</summary>
 public sealed class TlsProtocolsTests
 {
     [Theory]

@@ -24,7 +24,7 @@ public sealed class TurnClockTests
         clock.Begin();
         for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < Work;)
         {
-            // Uses the processor.
+            // Busy-wait, so that the thread uses processor time.
         }
 
         clock.End();

@@ -97,7 +97,7 @@ public sealed class UnixAcceptorTests : IDisposable
         return client;
     }
 
-    /// <summary>As kill -9 does. .NET removes the file that a socket has made, so it is made under another name.</summary>
+    /// <summary>Leaves a socket file behind, as kill -9 does. .NET removes the file that a socket has made, so it is made under another name.</summary>
     private void LeaveFileBehind()
     {
         var made = SocketPath + ".made";

@@ -12,7 +12,7 @@ public sealed class LzfCompressorTests
         var compressor = new LzfCompressor();
         for (var round = 0; round < 3000; round++)
         {
-            // From noise to long runs, and beyond the longest distance.
+            // The inputs range from noise to long runs, and some exceed LZF's longest back-reference distance.
             var source = new byte[random.Next(1, round % 100 == 0 ? 40_000 : 600)];
             var letters = random.Next(1, 257);
             for (var at = 0; at < source.Length; at++)

@@ -11,7 +11,7 @@ public sealed class ModuleTypeTests : IDisposable
     // The name "ReJSON-RL" with version 3, as a number of 64 bits.
     private const string Id = "8145E25238DF912C03";
 
-    // The number 300, the float 1.5, the double -2, the string "abc".
+    // The sample module value's fields in hexadecimal: the number 300, the float 1.5, the double -2, the string "abc".
     private const string Fields = "02412C" + "030000C03F" + "0400000000000000C0" + "0503616263";
 
     private readonly Store _store = new(1, hashSeed: 0x5EED);
@@ -69,7 +69,7 @@ public sealed class ModuleTypeTests : IDisposable
         public ModuleOperations? FindModule(string name) => name == "ReJSON-RL" ? new SampleModuleType() : null;
     }
 
-    /// <summary>Keeps its values as strings, and saves a field of every kind.</summary>
+    /// <summary>A sample module type that keeps its values as strings, and saves a field of every kind.</summary>
     private sealed class SampleModuleType() : ModuleOperations("ReJSON-RL", version: 3)
     {
         public override DataType Type => DataType.String;

@@ -24,7 +24,7 @@ internal static class RandomStore
         var store = new Store(16, hashSeed: 0x5EED);
         for (var number = 0; number < keysOfEachType; number++)
         {
-            // Mostly small, some beyond every limit, so that both forms of each type are there.
+            // Most values are small and some exceed every compact-encoding limit, so that both encodings of each type occur.
             var size = number == 0 ? random.Next(4_000, 6_000) : number % 7 == 0 ? random.Next(1, 1_000) : random.Next(1, 40);
             var database = store[number % 3 * 7];
             AddString(database, $"string:{number}", random);

@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Persistence;
 /// <summary>RDB bytes put together by hand, from the description of the format and not with the writer that is under test.</summary>
 internal static class RdbBytes
 {
-    /// <summary>A length in six bits, fourteen, or four bytes.</summary>
+    /// <summary>Encodes an RDB length in six bits, fourteen bits, or four bytes.</summary>
     public static byte[] Length(long length) => length switch
     {
         < 64 => [(byte)length],
@@ -21,7 +21,7 @@ internal static class RdbBytes
 
     public static byte[] Texts(params string[] texts) => [.. texts.SelectMany(Text)];
 
-    /// <summary>Type, key, and what follows.</summary>
+    /// <summary>Encodes an RDB key record: the type, the key, then the value's bytes.</summary>
     public static byte[] Key(byte type, string key, params byte[][] value) => [type, .. Text(key), .. value.SelectMany(part => part)];
 
     public static byte[] Int64(long value)

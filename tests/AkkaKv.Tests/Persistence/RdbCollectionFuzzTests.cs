@@ -65,7 +65,7 @@ public sealed class RdbCollectionFuzzTests
         }
         catch (RdbFormatException)
         {
-            // Refused, as expected.
+            // The damaged RDB was refused, as expected.
         }
     }
 }

@@ -38,7 +38,7 @@ internal static class RdbCollections
             + "pending 1000-2 at 1600000000000 times 3, consumer c seen 1600000000001 active , owns 1000-2"),
     ];
 
-    /// <summary>Forms of Redis 7.2 to 8.8.</summary>
+    /// <summary>Sample RDB encodings that Redis 7.2 to 8.8 introduced.</summary>
     public static IReadOnlyList<(byte[] Bytes, string Key, string Expected)> NewerThanRedis70 =>
     [
         (Key(20, "set listpack", Text(Listpack("one", "2"))), "set listpack", "set 2: one, 2"),

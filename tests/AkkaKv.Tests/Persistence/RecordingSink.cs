@@ -23,7 +23,7 @@ internal sealed class RecordingSink : IRdbSink
 
     public Dictionary<(int Database, string Key), (byte[] Value, long ExpireAtMs)> Strings { get; } = [];
 
-    /// <summary>Keys that were announced, in order.</summary>
+    /// <summary>The keys that the RDB reader announced for prefetching, in order.</summary>
     public List<string> KeysAhead { get; } = [];
 
     /// <summary>Collections by key: their type, then their elements.</summary>

@@ -21,7 +21,7 @@ public sealed class LargeArraysTests
         Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref arrays[2][Length / 2]) == 0, TimeSpan.FromSeconds(20)), "The memory is still there.");
         Assert.All([0, 1, 3, 4], index => Assert.True(arrays[index].AsSpan().IndexOfAnyExcept((byte)(index + 1)) < 0));
 
-        // It is still an array that the collector can walk over, and that could be written.
+        // The released array must still be one that the garbage collector can walk over, and that could be written.
         GC.Collect();
         Assert.Equal(Length, arrays[2].Length);
         arrays[2].AsSpan().Fill(7);

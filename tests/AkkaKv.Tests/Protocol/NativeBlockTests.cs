@@ -10,7 +10,7 @@ public sealed class NativeBlockTests : IDisposable
 {
     private const int BlockCount = 32;
 
-    /// <summary>Emptied first, because a full pool keeps no released block.</summary>
+    /// <summary>Empties the block pool first, because a full pool keeps no released block.</summary>
     private readonly NativeBlock[] _pool = [.. Enumerable.Range(0, 512).Select(_ => NativeBlock.Take())];
     private readonly byte[] _burst = new byte[BlockCount * NativeBlock.Size];
     private readonly ReplicationBuffer _buffer = new() { SizeMax = 1 };

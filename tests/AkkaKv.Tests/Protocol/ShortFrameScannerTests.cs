@@ -56,7 +56,7 @@ public sealed class ShortFrameScannerTests
         return $"${length}\r\n{new string('1', length)}\r\n";
     }
 
-    /// <summary>Inserts, removes or cuts off up to twice, mostly in the first lines.</summary>
+    /// <summary>Damages a RESP frame up to twice by inserting, removing or cutting off bytes, mostly in its first lines.</summary>
     private static byte[] Damage(Random random, string frame)
     {
         const string Marks = "*$+-019\r\n";

@@ -19,7 +19,7 @@ public sealed class ShortRequestParserTests
         }
     }
 
-    /// <summary>A low limit turns the fast path off.</summary>
+    /// <summary>Asserts that the parser's fast and general paths agree. A low length limit turns the fast path off.</summary>
     private static void AssertAgreement(byte[] input) => Assert.Equal(Describe([.. input], multibulkMax: 998), Describe(input, multibulkMax: 999));
 
     private static string Describe(byte[] input, int multibulkMax)

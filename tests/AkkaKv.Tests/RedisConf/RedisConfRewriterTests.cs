@@ -81,7 +81,7 @@ public sealed class RedisConfRewriterTests
     [Fact]
     public void The_time_grows_with_the_length_of_the_file_and_no_faster()
     {
-        // If it grew with the square, this would take hours.
+        // If the rewrite's time grew with the square of the file's size, this test would take hours.
         byte[] text = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Range(0, 400_000).Select(i => i % 2 == 0 ? $"user u{i} on\n" : "# a comment\n")));
         string users = string.Concat(Enumerable.Range(0, 200_000).Select(i => $"user v{i} on\n"));
         Stopwatch watch = Stopwatch.StartNew();

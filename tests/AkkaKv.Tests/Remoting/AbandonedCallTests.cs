@@ -43,7 +43,7 @@ public sealed class AbandonedCallTests
         peer.Echo("echo");
         peer.Sys.EventStream.Subscribe(peer.TestActor, typeof(AssociatedEvent));
 
-        // As when the membership removes the peer's former process while the call is under way.
+        // Simulates the cluster membership removing the peer's former process while a connection to it is being opened.
         node.At(peer, "echo").Tell("first", ActorRefs.NoSender);
         ((IRemoteActorRefProvider)((ExtendedActorSystem)node.Sys).Provider).Quarantine(peer.Address, uid: null);
         await peer.ExpectMsgAsync<AssociatedEvent>(Deadline);

@@ -2,7 +2,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication;
 
-/// <summary>Both ends of the link wired back to back.</summary>
+/// <summary>Tests the master's and the replica's ends of a replication link, wired directly to each other.</summary>
 public sealed class ReplicationScenarioTests
 {
     private readonly TestNode _a = new("a");

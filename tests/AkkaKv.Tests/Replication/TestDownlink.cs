@@ -24,7 +24,7 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
 
     public TestLink Link => link;
 
-    /// <summary>Does what is due; true if anything happened.</summary>
+    /// <summary>Runs the master's due work for one replica's connection; true if anything happened.</summary>
     public bool Pump(long now, int pieceMax)
     {
         if (!link.IsOpen)

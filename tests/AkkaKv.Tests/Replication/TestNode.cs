@@ -33,7 +33,7 @@ internal sealed class TestNode
     /// <summary>The error with which the node answers PSYNC; null: it decides normally.</summary>
     public string? RefusesSync { get; set; }
 
-    /// <summary>False refuses connections.</summary>
+    /// <summary>Whether the test node accepts connections.</summary>
     public bool Listens { get; set; } = true;
 
     /// <summary>The outcome of every PSYNC, in order.</summary>
@@ -55,7 +55,7 @@ internal sealed class TestNode
         Append(Encoding.ASCII.GetBytes(bytes));
     }
 
-    /// <summary>Appends without executing, as the master does with PING and GETACK.</summary>
+    /// <summary>Appends bytes to the replication stream without executing them, as the master does with PING and GETACK.</summary>
     public void Append(ReadOnlySpan<byte> bytes) => History.Buffer.Append(bytes);
 
     public void Follow(TestNode master, long now, string password = "")

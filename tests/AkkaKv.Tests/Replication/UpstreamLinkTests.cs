@@ -98,7 +98,7 @@ public sealed class UpstreamLinkTests
     [Fact]
     public void An_end_mark_is_found_however_the_bytes_are_cut()
     {
-        // The mark's own beginning occurs in the payload, also right before the mark.
+        // The beginning of the snapshot's end marker also occurs in the payload, even right before the marker.
         var mark = "abab" + new string('z', 36);
         var payload = "ab...abab...abababzz" + "aba";
         var bytes = payload + mark + "*1\r\n";
@@ -402,7 +402,7 @@ public sealed class UpstreamLinkTests
         _ => throw new ArgumentOutOfRangeException(nameof(effect)),
     };
 
-    /// <summary>RESP arrays as "send WORD WORD"; anything else as it is.</summary>
+    /// <summary>Shows sent RESP arrays as "send WORD WORD", and any other text unchanged.</summary>
     private static IEnumerable<string> Requests(string text) => text[0] != '*'
         ? [$"send {text}"]
         : text.Split('*', StringSplitOptions.RemoveEmptyEntries)

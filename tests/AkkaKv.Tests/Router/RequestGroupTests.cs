@@ -11,7 +11,7 @@ public sealed class RequestGroupTests : RouterTest
     {
         Client.SendsArrays = true;
 
-        // This opens the shared connections.
+        // A first request opens the router's shared connections to the masters.
         Client.Ask("GET b");
         Client.Ask("DEL b");
     }

@@ -64,7 +64,7 @@ public sealed class SlotMapConsensusTests
         world.Stop(1);
         world.Run(3_000);
 
-        // The first has forgotten version 2 and the third has never heard of it: together they must not make another one.
+        // The first sentinel has forgotten slot map version 2 and the third has never heard of it: together they must not make another version 2.
         world.Propose(2);
         world.Run(3_000);
         Assert.Equal(2, world.Newest!.Version);
@@ -142,7 +142,7 @@ public sealed class SlotMapConsensusTests
             world.Start(i);
         }
 
-        // One node of each shard has missed the change, and they come first.
+        // One node of each shard has missed the change of the slot map, and those nodes report first.
         world.Testify(first, "a", 1);
         world.Testify(first, "b", 4);
         world.Run(3_000);

@@ -133,7 +133,7 @@ public sealed class ClusterBootstrapTests
             }
             catch (FormatException)
             {
-                // Refused, as expected.
+                // The invalid input was refused, as expected.
             }
         }
 

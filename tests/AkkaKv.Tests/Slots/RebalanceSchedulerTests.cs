@@ -101,7 +101,7 @@ public sealed class RebalanceSchedulerTests
         Assert.Equal("s7", share?.From);
     }
 
-    /// <summary>A hundred shards that have all reported once. The list gets the time of each later comparison.</summary>
+    /// <summary>Creates a scheduler with a hundred shards that have all reported once. The returned list gets the time of each later comparison of their loads.</summary>
     private static (RebalanceScheduler Sharing, ClusterView View, List<long> Plans) HundredShards()
     {
         string[] names = [.. Enumerable.Range(0, 100).Select(index => $"s{index}")];

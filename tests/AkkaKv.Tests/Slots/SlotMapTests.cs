@@ -4,7 +4,7 @@ namespace AkkaKv.Tests.Slots;
 
 public sealed class SlotMapTests
 {
-    /// <summary>As redis-cli 7.0.15 --cluster create divides them.</summary>
+    /// <summary>The slots are divided among shards as redis-cli 7.0.15 --cluster create divides them.</summary>
     [Fact]
     public void The_first_map_gives_every_shard_its_part()
     {

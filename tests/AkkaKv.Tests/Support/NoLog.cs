@@ -2,7 +2,7 @@ using AkkaKv.Node;
 
 namespace AkkaKv.Tests.Support;
 
-/// <summary>Drops every line.</summary>
+/// <summary>A log that discards every line.</summary>
 internal sealed class NoLog : ILog
 {
     public void Debug(string format, params object?[] arguments)

@@ -13,13 +13,13 @@ namespace AkkaKv.Tests.Support;
 /// <summary>An actor system with a node's own settings and transport, on a free port of loopback, and Akka's test kit for it.</summary>
 internal sealed class NodeSystem : TestKit
 {
-    /// <summary>The secret of systems that are given none.</summary>
+    /// <summary>The default cluster secret of the test's actor systems.</summary>
     public const string Secret = "known-to-all-of-them";
 
     /// <param name="secret">The cluster's secret.</param>
     /// <param name="settings">Settings that override the node's.</param>
-    /// <param name="tls">With TLS, by these certificates.</param>
-    /// <param name="port">Where it listens; 0: anywhere.</param>
+    /// <param name="tls">The certificates for TLS, if the actor system is to use it.</param>
+    /// <param name="port">The port on which the actor system listens; 0 for any free port.</param>
     /// <param name="name">The cluster's name.</param>
     /// <param name="rotating">A rotating secret to use instead of the fixed one.</param>
     public NodeSystem(

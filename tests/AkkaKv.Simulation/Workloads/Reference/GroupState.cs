@@ -1,13 +1,13 @@
 namespace AkkaKv.Simulation.Workloads.Reference;
 
 /// <summary>The value and expiry time of a key.</summary>
-/// <param name="Payload">Its DUMP.</param>
-/// <param name="DeadlineMs">The Unix time at which it expires; 0: never.</param>
+/// <param name="Payload">The key's value as a DUMP payload.</param>
+/// <param name="DeadlineMs">The Unix time at which the key expires; 0 for never.</param>
 internal sealed record KeyState(byte[] Payload, long DeadlineMs)
 {
     public bool Equals(KeyState? other) => other is not null && DeadlineMs == other.DeadlineMs && Payload.AsSpan().SequenceEqual(other.Payload);
 
-    /// <summary>A payload ends with its checksum.</summary>
+    /// <summary>A DUMP payload ends with its checksum, which serves as the hash code.</summary>
     public override int GetHashCode() => BitConverter.ToInt32(Payload.AsSpan(^sizeof(int))) ^ (int)DeadlineMs;
 }
 

@@ -15,7 +15,7 @@ internal sealed class KeyGroup : ICheckedKeys
     private readonly List<HistoryStep> _steps = [];
     private readonly Queue<RequestResult> _recent = new();
 
-    /// <summary>Null as long as every outcome was known and every reply as expected: then the only state is the one in the reference.</summary>
+    /// <summary>The possible states of the group's keys. Null as long as every outcome was known and every reply as expected: then the only state is the one in the reference engine.</summary>
     private PossibleStates? _states;
     private long _lastSeenMs;
     private int _unknown;
@@ -30,13 +30,13 @@ internal sealed class KeyGroup : ICheckedKeys
 
     public IEnumerable<Request> FinalReads { get; }
 
-    /// <summary>The requests that were executed, or may have been.</summary>
+    /// <summary>The number of requests on the key group that were executed, or may have been.</summary>
     public int Length => _steps.Count;
 
     /// <summary>Whether the group should get no more writes, because its possible states would become too many.</summary>
     public bool IsRetired => _unknown >= UnknownMax || _states is { IsExhaustive: true } || IsUnchecked;
 
-    /// <summary>Whether the checker has given the group up.</summary>
+    /// <summary>Whether checking of the key group was abandoned because it had too many possible states.</summary>
     public bool IsUnchecked => _states is { IsOverBudget: true };
 
     /// <summary>Checks the answers to a pipeline.</summary>
@@ -108,7 +108,7 @@ internal sealed class KeyGroup : ICheckedKeys
         }
     }
 
-    /// <summary>Goes through the history again, up to the first step that nothing explains.</summary>
+    /// <summary>Replays the key group's history, up to the first request whose reply no possible state explains.</summary>
     private PossibleStates Replay(bool isExhaustive, out HistoryStep? unexplained)
     {
         var states = _states = new PossibleStates(new ReferenceKeys(_engine, Keys), _context.Target, isExhaustive);

@@ -2,11 +2,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Simulation.Workloads.Reference;
 
-/// <summary>A request of a group's history.</summary>
-/// <param name="Request">What it does to the group.</param>
-/// <param name="Expected">The reply that the reference must give; null: any.</param>
-/// <param name="Answer">What the client saw.</param>
-/// <param name="MayGoBack">Whether the group may have returned to an earlier state before it.</param>
+/// <summary>One request in the history of a group of keys.</summary>
+/// <param name="Request">The part of the client's request that concerns the key group.</param>
+/// <param name="Expected">The reply that the reference engine must give; null accepts any.</param>
+/// <param name="Answer">The outcome and reply that the client saw.</param>
+/// <param name="MayGoBack">Whether the key group may have returned to an earlier state before this request.</param>
 internal sealed record HistoryStep(Request Request, RespValue? Expected, RequestResult Answer, bool MayGoBack)
 {
     public bool IsExplainedBy(RespValue reply) => Expected is null || Replies.AreSame(Request.Name, reply, Expected);
@@ -30,7 +30,7 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
     /// <summary>Whether the search has cost too much and is incomplete, so that it proves nothing.</summary>
     public bool IsOverBudget => keys.Work > WorkMax;
 
-    /// <summary>Takes the next step; false if no state explains it.</summary>
+    /// <summary>Applies the next request of the history; false if no possible state explains its reply.</summary>
     public bool TryTake(HistoryStep step)
     {
         if (step.Answer.Outcome == Outcome.Unknown)
@@ -41,7 +41,7 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
         return (!isExhaustive && TryTake(step, Reachable(mayGoBack: false, mayEvict: false))) || TryTake(step, Reachable(step.MayGoBack, mayEvict: true));
     }
 
-    /// <summary>The replies that would have been right.</summary>
+    /// <summary>The replies to a request that would have been correct in some possible state.</summary>
     public IEnumerable<RespValue> RepliesTo(HistoryStep step) => Reachable(step.MayGoBack, mayEvict: true).Select(state => keys.Run(state, step.Request).Reply);
 
     /// <summary>The states that the group can reach without a further request.</summary>

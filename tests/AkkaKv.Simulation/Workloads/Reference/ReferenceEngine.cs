@@ -43,7 +43,7 @@ internal sealed class ReferenceEngine : IDisposable
         return reply;
     }
 
-    /// <summary>Like DUMP, but without its compression, which costs more than most commands.</summary>
+    /// <summary>Captures a key's state like DUMP, but without compression, which costs more than most commands.</summary>
     public KeyState? Capture(string key) => _store[0].Find(Encoding.UTF8.GetBytes(key)) is { Exists: true } entry
         ? new KeyState(DumpPayload.Create(entry, compress: false, _store.Limits).ToArray(), Math.Max(0, entry.ExpireAtMs))
         : null;

@@ -11,7 +11,7 @@ internal sealed class ReferenceKeys(ReferenceEngine engine, IReadOnlyList<string
 
     public GroupState Empty => new(new KeyState?[names.Count], Applied: 0);
 
-    /// <summary>The total cost of all runs; a run on small values costs 1.</summary>
+    /// <summary>The total cost of all requests run in the reference engine; one on small values costs 1.</summary>
     public long Work { get; private set; }
 
     public (RespValue Reply, GroupState After) Run(GroupState before, Request request)

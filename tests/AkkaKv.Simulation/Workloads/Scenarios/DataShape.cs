@@ -7,7 +7,7 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// reference engine.
 /// </summary>
 /// <param name="Types">The type of each key, which is also the end of its name.</param>
-/// <param name="Write">Draws the next write.</param>
+/// <param name="Write">Generates the client's next random write request.</param>
 internal sealed record DataShape(string[] Types, Func<WriteDrawContext, Request> Write)
 {
     /// <summary>The fields of hashes that may get a deadline.</summary>
@@ -24,7 +24,7 @@ internal sealed record DataShape(string[] Types, Func<WriteDrawContext, Request>
         return [.. Types.Select((type, index) => $"{tag}{index}:{type}")];
     }
 
-    /// <summary>Reads that show all of a key.</summary>
+    /// <summary>The read requests that show a key's complete state.</summary>
     public static Request[] ReadsOf(string key) => [.. ValueReadsOf(key), Request.Read("PEXPIRETIME", key)];
 
     private static Request[] ValueReadsOf(string key) => key[(key.LastIndexOf(':') + 1)..] switch
@@ -38,10 +38,10 @@ internal sealed record DataShape(string[] Types, Func<WriteDrawContext, Request>
     };
 }
 
-/// <summary>The inputs for drawing a write.</summary>
-/// <param name="Context">The workload.</param>
+/// <summary>The inputs for generating a random write request.</summary>
+/// <param name="Context">The state shared by all clients of the workload.</param>
 /// <param name="Random">The client's random source.</param>
-/// <param name="Keys">The keys of the group.</param>
+/// <param name="Keys">The group of keys that the write may use.</param>
 /// <param name="Number">How many writes the group has had that were not refused.</param>
 internal sealed record WriteDrawContext(WorkloadContext Context, SimulationRandom Random, IReadOnlyList<string> Keys, int Number)
 {

@@ -27,7 +27,7 @@ internal sealed class ExpiringSession(WorkloadContext context, bool isField, lon
 
     public Request Read => isField ? Request.Read("HEXISTS", _key, "field") : Request.Read("EXISTS", _key);
 
-    /// <summary>Checks an answer to any of the requests above; returns whether it shows that the session exists.</summary>
+    /// <summary>Checks the answer to a request on the expiring key or field. Returns whether it shows that the key or field exists.</summary>
     public bool Check(RequestResult answer)
     {
         if (answer.Request.IsWrite)

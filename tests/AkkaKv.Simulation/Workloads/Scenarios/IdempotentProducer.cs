@@ -6,17 +6,17 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// <summary>Sends each message by XADD IDMP until it is acknowledged, and some again later. The stream must have it once, with the id of every reply.</summary>
 internal sealed class IdempotentProducer(WorkloadContext context, SimulationRandom random) : ICheckedKeys
 {
-    /// <summary>Below the default of <c>stream-idmp-maxsize</c>, so that no id is displaced.</summary>
+    /// <summary>The messages sent per producer name: below the default of <c>stream-idmp-maxsize</c>, so that no id is displaced.</summary>
     private const int MessagesPerName = 50;
 
-    /// <summary>Safely below the default of <c>stream-idmp-duration</c>, after which a message may be added again.</summary>
+    /// <summary>How long a message may be resent: safely below the default of <c>stream-idmp-duration</c>, after which it could be added again.</summary>
     private const long RememberedMs = 90_000;
     private const int RepeatDistanceMax = 20;
 
     private readonly string _key = context.NewTag() + ":messages";
     private readonly Client _client = new(context, random, "idempotent");
 
-    /// <summary>The attempts of each message that have ended.</summary>
+    /// <summary>For each message, the results of its finished XADD attempts.</summary>
     private readonly List<List<RequestResult>> _messages = [[]];
 
     public IReadOnlyList<string> Keys => [_key];

@@ -18,7 +18,7 @@ internal static class ModuleShapes
 
     private static readonly DataShape SmallDocument = Document(records: 2, textLength: 8);
 
-    /// <summary>Passes the 4 KB at which a document's layout in memory changes, in both directions.</summary>
+    /// <summary>A JSON document that grows and shrinks across the 4 KB at which its layout in memory changes.</summary>
     private static readonly DataShape GrowingDocument = Document(records: 30, textLength: 1200);
 
     private static readonly DataShape LargeDocument = Document(records: 250, textLength: 40);
@@ -76,7 +76,7 @@ internal static class ModuleShapes
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
-    /// <summary>Reads that show all of a key; null: the type is not one of these. Queries only estimate, so DUMP shows the rest.</summary>
+    /// <summary>The reads that show the complete state of a key of a module type; null for other types. Queries only estimate, so DUMP shows the rest.</summary>
     public static Request[]? ReadsOf(string type, string key) => type switch
     {
         "json" => [Read("JSON.GET", key), Read("JSON.GET", key, "$.count", "$.records[?(@.hits > 0)].id")],

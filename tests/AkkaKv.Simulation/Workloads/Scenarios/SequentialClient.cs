@@ -18,21 +18,21 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
     private int _groupLength;
     private int _writes;
 
-    /// <summary>A write is about to be sent.</summary>
+    /// <summary>Raised just before the client sends a write.</summary>
     public event Action<Request>? Writing;
 
-    /// <summary>A write was acknowledged, and its reply is no error.</summary>
+    /// <summary>Raised when a write is acknowledged with a reply that is not an error.</summary>
     public event Action? Wrote;
 
-    /// <summary>The most requests that a group gets.</summary>
+    /// <summary>The most requests that the client sends to one group of keys.</summary>
     public int GroupLengthMax { get; init; } = 120;
 
-    /// <summary>The client stops after this many groups.</summary>
+    /// <summary>The client stops after working on this many groups of keys.</summary>
     public int GroupsMax { get; init; } = int.MaxValue;
 
     public double ReadShare { get; init; } = 0.35;
 
-    /// <summary>The share of the turns that read a group that the client has left.</summary>
+    /// <summary>The share of the client's turns that read a group of keys that it has finished with.</summary>
     public double RevisitShare { get; init; } = 0.05;
 
     public void Start(long meanPauseMs) => context.Repeat(random, meanPauseMs, Turn);

@@ -10,7 +10,7 @@ internal sealed class SessionClient(WorkloadContext context, SimulationRandom ra
     private ExpiringSession? _session;
     private long _renewalsLeft;
 
-    /// <summary>False: each key is written once and left to expire, like that of a rate limiter.</summary>
+    /// <summary>Whether the client renews its keys' TTLs. If false, each key is written once and left to expire, like that of a rate limiter.</summary>
     public bool Renews { get; init; } = true;
 
     public void Start(long pauseMs) => context.Repeat(() => random.Between(pauseMs / 2, pauseMs * 3 / 2), next => Turn(pauseMs, next));

@@ -14,7 +14,7 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
     /// <summary>The highest value that a client has seen and that cannot have been lost.</summary>
     private ObservedValue? _highest;
 
-    /// <summary>The increments that were sent and not refused.</summary>
+    /// <summary>The counter's upper bound: the number of increments that were sent and not refused.</summary>
     private long _valueMax;
 
     public IReadOnlyList<string> Keys => [_key];

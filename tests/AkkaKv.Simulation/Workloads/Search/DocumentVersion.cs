@@ -4,7 +4,7 @@ namespace AkkaKv.Simulation.Workloads.Search;
 
 /// <summary>One write to an indexed key. All fields of the document follow from its number.</summary>
 /// <param name="number">A number unique to this write.</param>
-/// <param name="sent">When it was sent.</param>
+/// <param name="sent">When the write was sent.</param>
 internal sealed class DocumentVersion(long number, OrderedTimestamp sent)
 {
     public static IReadOnlyList<string> Colors { get; } = ["red", "green", "blue"];
@@ -25,7 +25,7 @@ internal sealed class DocumentVersion(long number, OrderedTimestamp sent)
     /// <summary>The document's time to live; null if it does not expire.</summary>
     public long? TtlMs { get; init; }
 
-    /// <summary>When it was known to be executed, by its reply or by a search that showed it; null until then.</summary>
+    /// <summary>When the write was known to be executed, by its reply or by a search that showed it; null until then.</summary>
     public OrderedTimestamp? Confirmed { get; set; }
 
     public bool IsRefused { get; set; }

@@ -72,9 +72,9 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
         }
     }
 
-    /// <summary>A command about an index.</summary>
-    /// <param name="Command">The command.</param>
+    /// <summary>A command that changes a search index, with the means to verify its effect.</summary>
+    /// <param name="Command">The index command and its arguments.</param>
     /// <param name="Repetition">A part of the error that the command gets if it has already taken effect.</param>
-    /// <param name="Probe">A query that shows its effect.</param>
+    /// <param name="Probe">A search query that shows the command's effect.</param>
     private sealed record Change(string[] Command, string Repetition, string[] Probe);
 }

@@ -1,12 +1,12 @@
 namespace AkkaKv.Simulation.Workloads.Search;
 
 /// <summary>The states that one key may have had in the committed data during a search.</summary>
-/// <param name="Versions">The documents that it may hold.</param>
-/// <param name="MayBeMissing">Whether it may hold none.</param>
-/// <param name="MayChange">Whether more than one write may show.</param>
+/// <param name="Versions">The document versions that the key may hold.</param>
+/// <param name="MayBeMissing">Whether the key may hold no document.</param>
+/// <param name="MayChange">Whether the search may see more than one write to the key.</param>
 internal sealed record KeyStates(List<DocumentVersion> Versions, bool MayBeMissing, bool MayChange)
 {
-    /// <summary>The document that it holds throughout; null if there is none.</summary>
+    /// <summary>The document that the key certainly holds throughout the search; null if there is none.</summary>
     public DocumentVersion? Certain => MayBeMissing || MayChange ? null : Versions[0];
 }
 
@@ -20,7 +20,7 @@ internal sealed class IndexedKey(WorkloadContext context, string name)
 
     public void Add(DocumentVersion write) => _writes.Add(write);
 
-    /// <summary>For a search that ends now. A write with an unknown outcome may be executed at any later time.</summary>
+    /// <summary>The states that the key may have had during a search that ends now. A write with an unknown outcome may be executed at any later time.</summary>
     public KeyStates StatesSince(OrderedTimestamp began)
     {
         var settled = _writes.FindLast(write => write.Confirmed?.Order < began.Order && !context.MayHaveLostSince(write.Sent.Ms));

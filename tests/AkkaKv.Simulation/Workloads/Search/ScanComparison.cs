@@ -8,18 +8,18 @@ namespace AkkaKv.Simulation.Workloads.Search;
 /// <param name="answer">The query and its reply.</param>
 /// <param name="keys">All keys that the index covers.</param>
 /// <param name="began">When the query was sent.</param>
-/// <param name="now">When it was answered.</param>
+/// <param name="now">When the query was answered.</param>
 /// <param name="matches">The query's filter.</param>
 internal sealed class ScanComparison(
     RequestResult answer, IReadOnlyList<IndexedKey> keys, OrderedTimestamp began, OrderedTimestamp now, Func<DocumentVersion, bool> matches)
 {
     private readonly Dictionary<string, (IndexedKey Key, KeyStates States)> _keys = keys.ToDictionary(key => key.Name, key => (key, key.StatesSince(began)));
 
-    /// <summary>The matching keys that did not change.</summary>
+    /// <summary>The keys that match the query and did not change while it ran.</summary>
     private IEnumerable<(IndexedKey Key, DocumentVersion Version)> Certain =>
         _keys.Values.Where(entry => entry.States.Certain is { } version && matches(version)).Select(entry => (entry.Key, entry.States.Certain!));
 
-    /// <summary>FT.SEARCH with room for all matches, in any order.</summary>
+    /// <summary>Checks the reply to an FT.SEARCH that has room for all matches, in any order.</summary>
     public void CheckAll()
     {
         var rows = ReadRows();
@@ -30,9 +30,9 @@ internal sealed class ScanComparison(
         }
     }
 
-    /// <summary>FT.SEARCH with a page of the matches in the order of their positions.</summary>
-    /// <param name="offset">The matches before the page.</param>
-    /// <param name="count">The size of the page.</param>
+    /// <summary>Checks the reply to an FT.SEARCH for one page of matches, sorted by position.</summary>
+    /// <param name="offset">The number of matches before the result page.</param>
+    /// <param name="count">The size of the result page.</param>
     /// <param name="totalMax">The K of a KNN query.</param>
     public void CheckPage(int offset, int count, int totalMax = int.MaxValue)
     {
@@ -65,7 +65,7 @@ internal sealed class ScanComparison(
         }
     }
 
-    /// <summary>FT.AGGREGATE with the count of each color.</summary>
+    /// <summary>Checks the reply to an FT.AGGREGATE that counts the documents of each color.</summary>
     public void CheckGroups()
     {
         var groups = answer.Result.Items.Skip(1).ToLookup(row => Field(row, "color"), row => Number(row, "count"));

@@ -22,7 +22,7 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
     /// <summary>When the FT.CREATE was sent that all shards have acknowledged; null while one is due.</summary>
     private long? _createdAtMs;
 
-    /// <summary>The queries whose results were compared.</summary>
+    /// <summary>The number of queries whose results were compared with a scan.</summary>
     public long Compared { get; private set; }
 
     public IReadOnlyList<string> Keys => _keys.ConvertAll(key => key.Name);

@@ -24,7 +24,7 @@ internal sealed class EngineTarget : ITarget
 
     public TestNode Node { get; } = new();
 
-    /// <summary>The names of the commands, and <see cref="EndOfBatch"/>.</summary>
+    /// <summary>The names of the commands that the target has received, with <see cref="EndOfBatch"/> after each batch.</summary>
     public List<string> Calls { get; } = [];
 
     public List<SlotSet> Cleared { get; } = [];
@@ -64,7 +64,7 @@ internal sealed class EngineTarget : ITarget
     {
         Cleared.Add(slots);
 
-        // A real target flushes in this case.
+        // A real target flushes the database when all slots are cleared.
         if (slots.IsAll && database is null or 0)
         {
             Node.Engine.Definitions.ReplaceIndexes(IndexSet.Empty);

@@ -66,7 +66,7 @@ public sealed class BloomCommandTests : IDisposable
         _node.Sum("BF.MADD f", items);
         Assert.Equal(items.Length, _node.Sum("BF.MEXISTS f", items));
 
-        // A full filter that does not scale has the rate itself, so the count scatters around it.
+        // A full Bloom filter that does not scale has exactly the configured error rate, so the count of false positives scatters around it.
         Assert.InRange((double)_node.Sum("BF.MEXISTS f", Numbers(1_000_000, Absent)) / Absent, rate / 4, rate * 1.15);
     }
 

@@ -22,7 +22,7 @@ internal static class FilterTestHelpers
 
     public static string DigestOf(this TestNode node, string key) => DataDigest.OfValue(node.Store[0].Find(Encoding.ASCII.GetBytes(key)));
 
-    /// <summary>All that SCANDUMP answers before its end.</summary>
+    /// <summary>The chunks that SCANDUMP returns for a filter, without the end marker.</summary>
     public static List<(string Position, string Data)> Chunks(this TestNode node, string family, string key)
     {
         List<(string, string)> chunks = [];

@@ -29,10 +29,10 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public int AcknowledgementRequests { get; private set; }
 
-    /// <summary>REPLICAOF as it arrived: "host port", or "no one".</summary>
+    /// <summary>The arguments of the last REPLICAOF: "host port", or "no one".</summary>
     public string? ReplicaOfRequested { get; private set; }
 
-    /// <summary>Runs inside REPLICAOF.</summary>
+    /// <summary>A callback that runs while REPLICAOF executes.</summary>
     public Action? OnReplicaOf { get; set; }
 
     public List<string> HandedOver { get; } = [];
@@ -120,7 +120,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public bool IsFailingOver { get; set; }
 
-    /// <summary>FAILOVER as it arrived: "host port forced timeout".</summary>
+    /// <summary>The arguments of the last FAILOVER: "host port forced timeout".</summary>
     public string? FailoverRequested { get; private set; }
 
     public string? BeginFailover(string? host, long port, bool isForced, long? timeoutMs)

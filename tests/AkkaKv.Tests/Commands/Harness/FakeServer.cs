@@ -22,7 +22,7 @@ internal sealed class FakeServer : IServerControl
     /// <summary>How much time passes at each reading of the clock.</summary>
     public long NanosecondsPerLook { get; set; }
 
-    /// <summary>How often the engine asked to be called again.</summary>
+    /// <summary>How often the engine asked for another turn of background work.</summary>
     public int TurnsRequested { get; private set; }
 
     public long UnixTimeMicroseconds { get; set; } = 1_700_000_000_123_456;
@@ -39,7 +39,7 @@ internal sealed class FakeServer : IServerControl
 
     public ProcessCounters Counters { get; set; } = new(1000, 2000, 50_000_000, 8_000_000, 1.5, 0.5);
 
-    /// <summary>What <see cref="ConnectionMemory"/> answers.</summary>
+    /// <summary>Supplies the value that <see cref="ConnectionMemory"/> returns.</summary>
     public Func<long> MeasureConnections { get; set; } = () => 0;
 
     public long ConnectionMemory => MeasureConnections();

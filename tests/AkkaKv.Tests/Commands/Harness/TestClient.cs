@@ -33,7 +33,7 @@ internal sealed class TestClient : ISessionHost
 
     public int UnblockedCount { get; private set; }
 
-    /// <summary>Why the connection was closed from inside; null while it is open.</summary>
+    /// <summary>Why the server closed the connection; null while it is open.</summary>
     public string? CloseReason { get; private set; }
 
     public bool HasMoreInput { get; set; }
@@ -114,7 +114,7 @@ internal sealed class TestClient : ISessionHost
         return [.. values];
     }
 
-    /// <summary><see cref="Received"/> as text.</summary>
+    /// <summary>The replies that the connection has received since the last call, as text.</summary>
     public string[] ReceivedText() => [.. Received().Select(value => value.ToString())];
 
     public void Disconnect()
@@ -123,7 +123,7 @@ internal sealed class TestClient : ISessionHost
         _node.Engine.Disconnect(Session);
     }
 
-    /// <summary>The connection was closed from inside without waiting for its output.</summary>
+    /// <summary>Whether the server closed the connection without waiting for its output to be sent.</summary>
     public bool IsAborted { get; private set; }
 
     public void Abort(string reason)

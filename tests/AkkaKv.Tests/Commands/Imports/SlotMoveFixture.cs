@@ -32,7 +32,7 @@ internal static class SlotMoveFixture
         }
     }
 
-    /// <summary>The source's connection, after the start of an import.</summary>
+    /// <summary>Starts a slot import at a node, and returns the source's connection to it.</summary>
     public static TestClient StartImport(this TestNode node, string moveId = "m1")
     {
         TestClient source = node.Connect();

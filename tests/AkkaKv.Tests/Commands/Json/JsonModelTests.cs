@@ -147,7 +147,7 @@ public sealed class JsonModelTests : JsonNodeTest
         }
     }
 
-    /// <summary>RFC 7396.</summary>
+    /// <summary>Applies a JSON merge patch (RFC 7396) to the model document.</summary>
     private static JsonNode? Merged(JsonNode? target, JsonNode? patch)
     {
         if (patch is not JsonObject members)

@@ -65,7 +65,7 @@ public sealed class NoMemoryTests : IDisposable
             stored++;
         }
 
-        // The chunk in use was filled, then a part of the reserve: no command failed halfway.
+        // The writes filled the memory chunk in use, then a part of the reserve: no command failed halfway.
         Assert.InRange(stored, 1500, 2500);
         Assert.Equal(NoMemory, _node.Line("SET a 1"));
         Assert.Equal("\"1\"", _node.Line("GET small"));

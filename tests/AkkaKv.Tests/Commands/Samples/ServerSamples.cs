@@ -14,7 +14,7 @@ internal static class ServerSamples
     [
         new("restore-asking", "RESTORE-ASKING new 0 damaged", ReplyShape.Error),
 
-        // Scripts and functions.
+        // Samples of the commands for scripts and functions.
         new("eval", "EVAL return{1,KEYS[1]} 1 s", ReplyShape.Array),
         new("eval_ro", "EVAL_RO return(redis.call('get',KEYS[1])) 1 s", ReplyShape.Bulk),
         new("evalsha", $"EVALSHA {ReturnOne} 0", ReplyShape.Integer, "SCRIPT LOAD return(1)"),
@@ -38,13 +38,13 @@ internal static class ServerSamples
         new("script|load", "SCRIPT LOAD return(1)", ReplyShape.Bulk),
         new("script|show", $"SCRIPT SHOW {ReturnOne}", ReplyShape.Bulk, "SCRIPT LOAD return(1)"),
 
-        // Data sets.
+        // Samples of the commands on whole databases.
         new("dbsize", "DBSIZE", ReplyShape.Integer),
         new("flushall", "FLUSHALL", ReplyShape.Ok),
         new("flushdb", "FLUSHDB ASYNC", ReplyShape.Ok),
         new("swapdb", "SWAPDB 0 1", ReplyShape.Ok),
 
-        // Connections.
+        // Samples of the connection commands.
         new("auth", "AUTH default secret", ReplyShape.Ok),
         new("client|caching", "CLIENT CACHING YES", ReplyShape.Error),
         new("client|capa", "CLIENT CAPA redirect", ReplyShape.Ok),
@@ -79,14 +79,14 @@ internal static class ServerSamples
         new("reset", "RESET", ReplyShape.Simple),
         new("select", "SELECT 1", ReplyShape.Ok),
 
-        // Transactions.
+        // Samples of the transaction commands.
         new("discard", "DISCARD", ReplyShape.Ok, "MULTI"),
         new("exec", "EXEC", ReplyShape.Array, "MULTI", "GET s"),
         new("multi", "MULTI", ReplyShape.Ok),
         new("unwatch", "UNWATCH", ReplyShape.Ok),
         new("watch", "WATCH s", ReplyShape.Ok),
 
-        // Channels.
+        // Samples of the pub/sub commands.
         new("psubscribe", "PSUBSCRIBE a*", ReplyShape.Push),
         new("publish", "PUBLISH a hello", ReplyShape.Integer),
         new("pubsub|channels", "PUBSUB CHANNELS", ReplyShape.Array),
@@ -102,7 +102,7 @@ internal static class ServerSamples
         new("sunsubscribe", "SUNSUBSCRIBE", ReplyShape.Push),
         new("unsubscribe", "UNSUBSCRIBE", ReplyShape.Push),
 
-        // The server.
+        // Samples of the server administration commands.
         new("acl|cat", "ACL CAT", ReplyShape.Array),
         new("acl|deluser", "ACL DELUSER u", ReplyShape.Integer, "ACL SETUSER u"),
         new("acl|dryrun", "ACL DRYRUN default GET s", ReplyShape.Ok),
@@ -171,7 +171,7 @@ internal static class ServerSamples
         new("slowlog|reset", "SLOWLOG RESET", ReplyShape.Ok),
         new("time", "TIME", ReplyShape.Array),
 
-        // Replication.
+        // Samples of the replication commands.
         new("failover", "FAILOVER", ReplyShape.Ok),
         new("psync", "PSYNC ? -1", ReplyShape.None),
         new("replconf", "REPLCONF listening-port 7002", ReplyShape.Ok),

@@ -5,7 +5,6 @@ internal static class StreamSamples
 {
     public static readonly CommandSample[] All =
     [
-        // Streams.
         new("xack", "XACK x g 1-1", ReplyShape.Integer, "XGROUP CREATE x g $ MKSTREAM"),
         new("xackdel", "XACKDEL x g IDS 1 1-1", ReplyShape.Array, "XGROUP CREATE x g $ MKSTREAM"),
         new("xadd", "XADD x 1-1 f v", ReplyShape.Bulk),

@@ -5,7 +5,7 @@ internal static class ValueSamples
 {
     public static readonly CommandSample[] All =
     [
-        // Geo.
+        // Samples of the geospatial commands.
         new("geoadd", "GEOADD g 13.361389 38.115556 p", ReplyShape.Integer),
         new("geodist", "GEODIST g p c km", ReplyShape.Bulk, "GEOADD g 13.361389 38.115556 p 15.087269 37.502669 c"),
         new("geohash", "GEOHASH g p c", ReplyShape.Array, "GEOADD g 13.361389 38.115556 p 15.087269 37.502669 c"),
@@ -17,7 +17,7 @@ internal static class ValueSamples
         new("geosearch", "GEOSEARCH g FROMLONLAT 15 37 BYBOX 400 400 km", ReplyShape.Array, "GEOADD g 13.361389 38.115556 p 15.087269 37.502669 c"),
         new("geosearchstore", "GEOSEARCHSTORE x g FROMMEMBER p BYRADIUS 200 km", ReplyShape.Integer, "GEOADD g 13.361389 38.115556 p 15.087269 37.502669 c"),
 
-        // Sorted sets.
+        // Samples of the sorted set commands.
         new("bzmpop", "BZMPOP 1 1 z MIN", ReplyShape.Array, "ZADD z 1 a 2 b"),
         new("bzpopmax", "BZPOPMAX z 1", ReplyShape.Array, "ZADD z 1 a 2 b"),
         new("bzpopmin", "BZPOPMIN z 1", ReplyShape.Array, "ZADD z 1 a 2 b"),
@@ -54,7 +54,7 @@ internal static class ValueSamples
         new("zunion", "ZUNION 2 z y AGGREGATE MAX", ReplyShape.Array, "ZADD z 1 a 2 b"),
         new("zunionstore", "ZUNIONSTORE x 2 z y", ReplyShape.Integer, "ZADD z 1 a 2 b"),
 
-        // Hashes.
+        // Samples of the hash commands.
         new("hdel", "HDEL h a b", ReplyShape.Integer, "HSET h a 1"),
         new("hexists", "HEXISTS h a", ReplyShape.Integer, "HSET h a 1"),
         new("hexpire", "HEXPIRE h 100 FIELDS 1 a", ReplyShape.Array, "HSET h a 1"),
@@ -84,7 +84,7 @@ internal static class ValueSamples
         new("hstrlen", "HSTRLEN h a", ReplyShape.Integer, "HSET h a 1"),
         new("hvals", "HVALS h", ReplyShape.Array, "HSET h a 1"),
 
-        // Lists.
+        // Samples of the list commands.
         new("blmove", "BLMOVE l m LEFT RIGHT 0", ReplyShape.Bulk, "RPUSH l a b"),
         new("blmpop", "BLMPOP 0 2 m l LEFT", ReplyShape.Array, "RPUSH l a b"),
         new("blpop", "BLPOP m l 0", ReplyShape.Array, "RPUSH l a b"),
@@ -108,7 +108,7 @@ internal static class ValueSamples
         new("rpush", "RPUSH l a b", ReplyShape.Integer),
         new("rpushx", "RPUSHX l a b", ReplyShape.Integer, "RPUSH l a b"),
 
-        // Strings.
+        // Samples of the string commands.
         new("append", "APPEND s d", ReplyShape.Integer),
         new("decr", "DECR n", ReplyShape.Integer),
         new("decrby", "DECRBY n 2", ReplyShape.Integer),
@@ -137,7 +137,7 @@ internal static class ValueSamples
         new("strlen", "STRLEN s", ReplyShape.Integer),
         new("substr", "SUBSTR s 0 1", ReplyShape.Bulk),
 
-        // Bits.
+        // Samples of the bitmap commands.
         new("bitcount", "BITCOUNT s", ReplyShape.Integer),
         new("bitfield", "BITFIELD s GET u8 0", ReplyShape.Array),
         new("bitfield_ro", "BITFIELD_RO s GET u8 0", ReplyShape.Array),
@@ -146,7 +146,7 @@ internal static class ValueSamples
         new("getbit", "GETBIT s 0", ReplyShape.Integer),
         new("setbit", "SETBIT s 0 1", ReplyShape.Integer),
 
-        // Sets.
+        // Samples of the set commands.
         new("sadd", "SADD m a b", ReplyShape.Integer),
         new("scard", "SCARD m", ReplyShape.Integer, "SADD m a b"),
         new("sdiff", "SDIFF m o", ReplyShape.Set, "SADD m a b", "SADD o b"),
@@ -165,14 +165,14 @@ internal static class ValueSamples
         new("sunion", "SUNION m o", ReplyShape.Set, "SADD m a b", "SADD o b"),
         new("sunionstore", "SUNIONSTORE r m o", ReplyShape.Integer, "SADD m a b", "SADD o b"),
 
-        // HyperLogLogs.
+        // Samples of the HyperLogLog commands.
         new("pfadd", "PFADD h a b c", ReplyShape.Integer),
         new("pfcount", "PFCOUNT h", ReplyShape.Integer, "PFADD h a b c"),
         new("pfdebug", "PFDEBUG ENCODING h", ReplyShape.Simple, "PFADD h a b c"),
         new("pfmerge", "PFMERGE g h", ReplyShape.Ok, "PFADD h a b c"),
         new("pfselftest", "PFSELFTEST", ReplyShape.Ok),
 
-        // Keys.
+        // Samples of the commands on keys of any type.
         new("copy", "COPY s a", ReplyShape.Integer),
         new("del", "DEL s none", ReplyShape.Integer),
         new("exists", "EXISTS s none", ReplyShape.Integer),

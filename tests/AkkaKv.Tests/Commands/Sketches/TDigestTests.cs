@@ -51,7 +51,7 @@ public sealed class TDigestTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public void A_large_batch_is_combined_and_interpolated_by_the_rules_of_Redis()
     {
-        // The figures are from a separate model of those rules, not from a Redis server.
+        // The expected figures are from a separate model of the t-digest's merging rules, not from a Redis server.
         _node.Run("TDIGEST.CREATE t", "TDIGEST.ADD t " + Words(Enumerable.Range(1, 5000).Select(number => Math.Pow(number * 7919 % 10007, 2))));
         Assert.Equal([49, 11872.134643734644, 6581579.742041585, 25404932.3756149, 81001392.10598032, 99940009],
             _node.Numbers("TDIGEST.QUANTILE t 0.0005 0.01 0.25 0.5 0.9 0.999"));

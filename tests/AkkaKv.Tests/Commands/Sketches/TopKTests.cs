@@ -124,7 +124,7 @@ public sealed class TopKTests(ITestOutputHelper output) : IDisposable
         (double expected, double actual) = (0, 0);
         for (uint round = 0; round < Rounds; round++)
         {
-            // Below zero, the balance is the count of the new item.
+            // The balance tracks a top-k bucket's counter; below zero, it is the count of the new item.
             long balance = start;
             for (long left = tries; left > 0 && balance > 0; left--)
             {
@@ -145,7 +145,7 @@ public sealed class TopKTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public void The_largest_increments_take_no_time_for_each_unit()
     {
-        // Simulating each try separately would take two billion steps.
+        // Simulating each decay attempt of a top-k counter separately would take two billion steps.
         _node.Run("TOPK.RESERVE t 1 1 1000 0.9999999", "TOPK.INCRBY t " + string.Join(' ', Enumerable.Range(0, 21).Select(item => $"{item} 100000")));
         Assert.Single(_node.Do("TOPK.LIST", "t").Items);
     }

@@ -62,7 +62,7 @@ public sealed class GroupSnapshotTests
         node.Ask("FLUSHALL");
         while (node.Store.ReclaimSome(1000))
         {
-            // Each call frees a little.
+            // Each call frees a little of the flushed data.
         }
 
         Assert.Equal(0, node.Store.UsedMemory);
@@ -131,7 +131,7 @@ public sealed class GroupSnapshotTests
             _dump = new StoreDump(_snapshot, _output, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
         }
 
-        /// <summary>Writes the next piece; after the last one compares what was written. False: there is more to write.</summary>
+        /// <summary>Writes the snapshot's next piece, and after the last one compares it with the expected content. Returns false while there is more to write.</summary>
         public bool IsEqualAtItsEnd()
         {
             if (!_dump.Continue(1))
@@ -147,7 +147,7 @@ public sealed class GroupSnapshotTests
         {
             while (!_dump.Continue(int.MaxValue))
             {
-                // A thousand steps at a time.
+                // Each call advances the snapshot by a thousand steps.
             }
 
             _snapshot.Dispose();

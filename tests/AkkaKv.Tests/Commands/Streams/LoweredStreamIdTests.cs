@@ -28,7 +28,7 @@ public sealed class LoweredStreamIdTests : IDisposable
         AssertWhole();
     }
 
-    /// <summary>The DUMP of Redis 7.0 after the third case above and XADD s 3 g w.</summary>
+    /// <summary>The payload is Redis 7.0's DUMP of a stream whose last id was lowered, after a further XADD s 3 g w.</summary>
     [Fact]
     public void A_node_of_Redis_with_entries_below_its_own_id_is_loaded()
     {

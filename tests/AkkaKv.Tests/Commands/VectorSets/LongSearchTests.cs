@@ -9,7 +9,7 @@ using AkkaKv.Tests.Commands.Imports;
 
 namespace AkkaKv.Tests.Commands.VectorSets;
 
-/// <summary>VSIM in steps. The vectors are so long that a few hundred of them make a search long.</summary>
+/// <summary>Tests VSIM searches that run in several steps. The vectors have so many dimensions that a few hundred of them make a search long.</summary>
 public sealed class LongSearchTests : IDisposable
 {
     private const int Dimensions = 8192;

@@ -8,10 +8,10 @@ namespace AkkaKv.Tests.Keyspace.Json;
 /// <summary>Documents in the forms of Redis's files and of DUMP. The payloads are written by hand from the description of these forms.</summary>
 public sealed class JsonFileFormTests : IDisposable
 {
-    // The type of a module's value, and the name "ReJSON-RL"; the version follows.
+    // The start of a JSON DUMP payload in hexadecimal: the module value type and the name "ReJSON-RL". The version follows.
     private const string Head = "07" + "8145E25238DF912C";
 
-    // The end of the fields, the RDB version, and a checksum that TryLoad does not read.
+    // The end of a JSON DUMP payload: the end marker of the fields, the RDB version, and a checksum that TryLoad does not read.
     private const string Tail = "00" + "0A00" + "0000000000000000";
 
     private readonly Store _store = new(1, hashSeed: 0x5EED);

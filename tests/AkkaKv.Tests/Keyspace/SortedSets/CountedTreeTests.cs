@@ -13,7 +13,7 @@ public sealed class CountedTreeTests
         using var tree = new ModelledTree();
         for (var i = 0; i < operations; i++)
         {
-            // Grows in the first half and shrinks in the second.
+            // The tree grows in the first half of the operations and shrinks in the second.
             var growing = i < operations / 2;
             switch (random.Next(10))
             {

@@ -134,7 +134,7 @@ internal sealed class ModelledSortedSet : IDisposable
         Assert.True(Store[1].Remove("renamed"u8));
         while (Store.ReclaimSome(100))
         {
-            // Each call frees a little.
+            // Each call frees a little of the removed sorted set.
         }
 
         Assert.Equal(0, Store[1].UsedMemory);
@@ -145,7 +145,7 @@ internal sealed class ModelledSortedSet : IDisposable
         Database.Remove(Key);
         while (Store.ReclaimSome(1000))
         {
-            // Each call frees a little.
+            // Each call frees a little of the removed sorted set.
         }
 
         Assert.Equal(0, Store.UsedMemory);

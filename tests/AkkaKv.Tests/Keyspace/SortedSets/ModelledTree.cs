@@ -14,7 +14,7 @@ internal sealed unsafe class ModelledTree : IDisposable
     private readonly List<(double Score, byte[] Member)> _model = [];
     private readonly List<EntryBlock> _elements = [];
 
-    // Not on the managed heap, so that its address stays.
+    // The tree's root, allocated outside the managed heap so that its address never changes.
     private readonly TreeRoot* _root;
 
     public ModelledTree()
@@ -85,7 +85,7 @@ internal sealed unsafe class ModelledTree : IDisposable
         _elements.Insert(position, element);
     }
 
-    /// <summary>Looks a few things up at random.</summary>
+    /// <summary>Compares a few random lookups in the tree with the model.</summary>
     public void CheckSome(Random random, double score, byte[] member)
     {
         var exact = _model.BinarySearch((score, member), Order);
@@ -131,7 +131,7 @@ internal sealed unsafe class ModelledTree : IDisposable
         }
     }
 
-    /// <summary>Frees everything in slices.</summary>
+    /// <summary>Frees the tree's memory, one slice at a time.</summary>
     public void Dispose()
     {
         var slices = 0;

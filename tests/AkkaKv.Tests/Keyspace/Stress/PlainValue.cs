@@ -13,10 +13,10 @@ internal sealed class PlainValue(DataType type)
 
     public long ExpireAtMs { get; set; } = Database.NoExpiry;
 
-    /// <summary>The content of a string.</summary>
+    /// <summary>The expected content of a string value.</summary>
     public string Content { get; set; } = "";
 
-    /// <summary>The elements of a list.</summary>
+    /// <summary>The expected elements of a list value.</summary>
     public List<string> Items { get; } = [];
 
     /// <summary>Hash fields with their values, set members with an empty text, or sorted set members with their scores.</summary>

@@ -49,7 +49,7 @@ public sealed class IntsetTests
         var set = New();
         for (var i = 0; i < changes; i++)
         {
-            // The range widens slowly, so that every width is seen.
+            // The range of the integers widens slowly, so that every intset width is used.
             var bound = Math.Max(2, range / (changes - i));
             var value = random.NextInt64(-bound, bound);
             var found = Intset.Find(set, value);

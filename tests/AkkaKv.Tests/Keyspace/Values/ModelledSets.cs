@@ -33,7 +33,7 @@ internal sealed class ModelledSets : IDisposable
         Store.Dispose();
     }
 
-    /// <summary>One random operation.</summary>
+    /// <summary>Applies one random operation to the sets and their model.</summary>
     public void Step()
     {
         var index = _random.Next(2);
@@ -97,7 +97,7 @@ internal sealed class ModelledSets : IDisposable
         return members;
     }
 
-    /// <summary>Removes everything key by key.</summary>
+    /// <summary>Removes all sets, key by key.</summary>
     public void Drain()
     {
         for (var index = 0; index < _models.Length; index++)
@@ -283,7 +283,7 @@ internal sealed class ModelledSets : IDisposable
         };
     }
 
-    /// <summary>Looks at a few members only: the others that <see cref="RandomMember"/> draws sort first, last, or begin with a zero.</summary>
+    /// <summary>Whether all members of a set are integers. Only a few are examined: the non-integers that <see cref="RandomMember"/> draws sort first, last, or begin with a zero.</summary>
     private static bool AreIntegers(SortedSet<string> members) =>
         members.Count == 0 || (IsInteger(members.Min!) && IsInteger(members.Max!) && members.GetViewBetween("00", "0:").Min is null);
 

@@ -10,7 +10,7 @@ using static AkkaKv.Tests.Keyspace.VectorSets.SampleVectorSet;
 
 namespace AkkaKv.Tests.Keyspace.VectorSets;
 
-/// <summary>Sets that are moved an element at a time.</summary>
+/// <summary>Tests vector sets so large that they move to another shard one element at a time.</summary>
 public sealed class LargeVectorSetTests
 {
     private static readonly VectorSetShape Shape = new(6, Quantization.Q8, M: 4, ProjectedFrom: 9);
@@ -83,7 +83,7 @@ public sealed class LargeVectorSetTests
     [Fact]
     public void A_record_with_a_link_above_its_own_level_is_refused()
     {
-        // The level is the third byte, and a link is its layer and four bytes.
+        // In a vector set's element, the graph level is the third byte, and a link takes its layer and four bytes.
         const int LevelAt = 2;
         const int LinkBytes = 5;
         using var original = new SampleVectorSet(Shape);

@@ -88,7 +88,7 @@ public sealed class AofDamageTests : IDisposable
 
             Assert.Equal(states[^2], Replay(torn, beginsWithBlock: true));
 
-            // A member whose machine has not restarted takes it for damage.
+            // A quorum member whose machine has not restarted treats the missing sector as damage.
             using var written = SystemDisk.Instance.OpenRead(Path.Combine(_directory.FullName, "increment"));
             Assert.True(AofTailCheck.IsZeroed(written, states[^2].End));
         }

@@ -6,7 +6,7 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>The stream and its writer over a disk that fails.</summary>
+/// <summary>Tests the append-only file's command stream and its writer on a disk that fails.</summary>
 public sealed class AofStreamTests
 {
     private readonly FailingFile _file = new();

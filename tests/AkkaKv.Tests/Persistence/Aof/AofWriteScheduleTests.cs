@@ -2,7 +2,7 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>When the file is written and fsynced, and when it is rewritten by itself.</summary>
+/// <summary>Tests when the append-only file is written and fsynced, and when it is rewritten automatically.</summary>
 public sealed class AofWriteScheduleTests
 {
     [Fact]

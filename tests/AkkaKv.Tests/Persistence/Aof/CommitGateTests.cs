@@ -3,7 +3,7 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>When replies leave, over a real stream and writer whose steps the test runs.</summary>
+/// <summary>Tests when held replies are released, with a real append-only stream and writer whose steps the test runs.</summary>
 public sealed class CommitGateTests
 {
     private const string Writer = "aof-writer";

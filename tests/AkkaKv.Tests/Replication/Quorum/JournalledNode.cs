@@ -58,7 +58,7 @@ internal sealed class JournalledNode
         return this;
     }
 
-    /// <summary>A mark that admits this node gets into its history, but not yet into its files.</summary>
+    /// <summary>Adds a quorum mark that admits this node to its replication history, but not yet to its files.</summary>
     public void Mark(long epoch, params string[] members)
     {
         History.Buffer.Append(new byte[50]);

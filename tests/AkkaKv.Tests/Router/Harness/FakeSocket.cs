@@ -18,7 +18,7 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
 
     public bool IsClosedByRouter { get; private set; }
 
-    /// <summary>The peer sends no more.</summary>
+    /// <summary>Whether the peer has closed its sending side.</summary>
     public bool HasEnded { get; set; }
 
     /// <summary>The peer does not read, so what the router sends counts as unsent.</summary>

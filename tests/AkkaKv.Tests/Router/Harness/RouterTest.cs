@@ -4,13 +4,13 @@ namespace AkkaKv.Tests.Router.Harness;
 /// <param name="shards">How many shards there are.</param>
 public abstract class RouterTest(int shards) : IDisposable
 {
-    /// <summary>Longer than a request waits for a master.</summary>
+    /// <summary>A time longer than the router lets a request wait for a master.</summary>
     protected const long ParkedTooLongMs = 5_200;
 
     private RouterWorld? _world;
     private RouterClient? _client;
 
-    /// <summary>A test may set a world of its own before it uses this one.</summary>
+    /// <summary>The router with its masters. A test may set its own before it first reads this property.</summary>
     private protected RouterWorld World
     {
         get => _world ??= new RouterWorld(shards);

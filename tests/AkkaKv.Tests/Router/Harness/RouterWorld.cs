@@ -28,10 +28,10 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
     private long _allocatedByFlushes;
 
     /// <summary>Starts masters and a router that knows them.</summary>
-    /// <param name="shards">With one, the cluster has no slots.</param>
+    /// <param name="shards">The number of shards; with one, the cluster has no slots.</param>
     /// <param name="isTrusted">Whether the masters know the router's secret.</param>
     /// <param name="limits">The router's limits.</param>
-    /// <param name="status">The status of its cluster.</param>
+    /// <param name="status">The source of the cluster status that the router reports.</param>
     public RouterWorld(int shards = 1, bool isTrusted = true, RouterLimits? limits = null, IStatusSource? status = null)
     {
         (_hasSlots, _isTrusted) = (shards > 1, isTrusted);

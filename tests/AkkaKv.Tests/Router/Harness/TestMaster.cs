@@ -50,14 +50,14 @@ internal sealed class TestMaster : IDisposable
         Node.Engine.Events.RoleChanged(Node.NowMs);
     }
 
-    /// <summary>Ends all its connections, after the first bytes of the replies that each has held.</summary>
+    /// <summary>Ends all of the master's connections, after the first bytes of the replies that each has held.</summary>
     public void DropConnections(int afterBytes = 0)
     {
         _links.ForEach(link => link.Drop(afterBytes));
         _links.Clear();
     }
 
-    /// <summary>Stops, and ends only the connections that owe replies: a killed process does not close all its sockets at once.</summary>
+    /// <summary>Stops the master, and ends only the connections that owe replies: a killed process does not close all its sockets at once.</summary>
     public void BeginToDie()
     {
         IsFrozen = true;
@@ -85,7 +85,7 @@ internal sealed class TestMaster : IDisposable
         }
     }
 
-    /// <summary>Reads, executes and answers; false if there was nothing to do.</summary>
+    /// <summary>Lets the master read, execute and answer requests; false if there was nothing to do.</summary>
     public bool Work()
     {
         var hasWorked = false;

@@ -26,7 +26,7 @@ internal sealed class AggregatedIndex : IDisposable
     /// <summary>A vector of one small whole number. Its bytes are quoted, because one may be a blank.</summary>
     public static string Vector(int component) => $"`{Encoding.Latin1.GetString(BitConverter.GetBytes(component + 0.0))}`";
 
-    /// <summary>Takes all steps, and reads what they have written.</summary>
+    /// <summary>Runs all steps of an aggregation, and parses the reply that they have written.</summary>
     public static RespValue Run(Func<ReplyWriter, IEnumerable<WorkStep>> start, int respVersion = 2)
     {
         var reply = new ReplyWriter(new OutputBuffer()) { RespVersion = respVersion };
@@ -56,7 +56,7 @@ internal sealed class AggregatedIndex : IDisposable
 
     public RespValue Answer(string line, int respVersion = 2) => Run(reply => Parse(line).Answer(Index, ScopeOf(reply)), respVersion);
 
-    /// <summary>The reply as <see cref="Show"/> has it, or the error.</summary>
+    /// <summary>Runs an aggregation, and returns its reply as <see cref="Show"/> formats it, or the error.</summary>
     public string Ask(string line)
     {
         try

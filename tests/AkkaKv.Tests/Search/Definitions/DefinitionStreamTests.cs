@@ -8,7 +8,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Search.Definitions;
 
-/// <summary>Definitions that come from a master, a restore or the source of a slot move.</summary>
+/// <summary>Tests search index definitions that come from a master, a restore or the source of a slot move.</summary>
 public sealed class DefinitionStreamTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.Search.Definitions;
 /// <summary>Hand-made samples of the data that Redis's search module saves. No file written by the module itself was available.</summary>
 internal static class RedisSearchBytes
 {
-    /// <summary>An index that keeps offsets, fields and frequencies.</summary>
+    /// <summary>The flags of a search index that keeps offsets, fields and frequencies.</summary>
     public const int UsualFlags = 0x53;
 
     /// <summary>Data of a module that belong to no key. A string gets a zero at its end, and bytes do not.</summary>

@@ -64,7 +64,7 @@ internal sealed class IndexedStore : IDisposable
         with
         { On = DocumentType.Json };
 
-    /// <summary>Replaces a key, without a refresh.</summary>
+    /// <summary>Replaces a key with a hash, without refreshing the index.</summary>
     public void WriteHash(string key, params string[] fieldsAndValues)
     {
         Store[0].Remove(Bytes(key));
@@ -125,7 +125,7 @@ internal sealed class IndexedStore : IDisposable
 
     public string KeyOf(int document) => Encoding.Latin1.GetString(Index.Documents.KeyOf(document));
 
-    /// <summary>The matches in the order in which they come.</summary>
+    /// <summary>Runs a query, and returns its matches in the order in which they are found.</summary>
     public List<(string Key, Match Match)> Run(Query query, Scorer scorer = Scorer.None, QueryScope? scope = null, Action? betweenSteps = null)
     {
         List<(string, Match)> found = [];

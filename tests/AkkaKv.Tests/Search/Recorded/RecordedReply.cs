@@ -30,7 +30,7 @@ internal sealed record RecordedReply(RespKind Kind, string Text, RecordedReply[]
         _ => new(RespKind.Bulk, Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(value.GetString()!)), []),
     };
 
-    /// <summary>Equal texts mean equal answers.</summary>
+    /// <summary>Formats the reply as text, such that equal texts mean equal replies.</summary>
     public override string ToString() => Kind switch
     {
         RespKind.Array => $"[{string.Join(", ", Items.AsEnumerable())}]",

@@ -25,7 +25,7 @@ internal sealed class SteppedIndex : IDisposable
 
     public static string Vector(params float[] components) => Encoding.Latin1.GetString([.. components.SelectMany(BitConverter.GetBytes)]);
 
-    /// <summary>Takes all steps, and returns how many they were.</summary>
+    /// <summary>Runs all steps of a piece of index work, and returns their number.</summary>
     public static int Finish(IEnumerable<WorkStep> steps) => steps.Count();
 
     public static RespValue ReplyOf(QueryScope scope)

@@ -79,7 +79,7 @@ public sealed class SearchOverShardsTests : ShardedSearchTest
     [Fact]
     public void Any_client_can_read_a_cursor()
     {
-        // The client's home, which merges, moves to another shard than that of new clients.
+        // The client's home shard, which merges the search results, changes to another shard than that of new clients.
         Fill();
         World.Master.Kill();
         World.Pass(100);

@@ -39,7 +39,7 @@ internal sealed class SampleVectorField : IDisposable
         EfConstruction = 40,
     };
 
-    /// <summary>Ties go to the higher id, which no scan does by itself.</summary>
+    /// <summary>Builds a nearest-neighbour request whose ties go to the higher document id, which no scan does by itself.</summary>
     public static NearestRequest Request(int count, int? ef = null, bool isExact = false) => new(count, (left, right) => right.CompareTo(left), ef, isExact);
 
     /// <summary>Runs a search to its end, with an action between its steps.</summary>
@@ -87,7 +87,7 @@ internal sealed class SampleVectorField : IDisposable
         LinkAll();
     }
 
-    /// <summary>Returns how many steps it took.</summary>
+    /// <summary>Links all pending vectors into the graph, and returns how many steps that took.</summary>
     public int LinkAll()
     {
         var steps = 0;

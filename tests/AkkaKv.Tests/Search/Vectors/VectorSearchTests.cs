@@ -161,7 +161,7 @@ public sealed class VectorSearchTests
             HashSet<int> changed = [];
             void Change()
             {
-                // Mostly documents that the search wants. Others come back, so that the graph keeps its size.
+                // Remove mostly documents that the search would return. Others come back, so that the graph keeps its size.
                 var document = before[field.Random.Next(steps++ % 2 == 0 ? 20 : before.Count)].Document;
                 if (changed.Count < 12 && changed.Add(document))
                 {

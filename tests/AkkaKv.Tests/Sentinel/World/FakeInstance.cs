@@ -14,7 +14,7 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
 
     public bool IsAlive { get; private set; }
 
-    /// <summary>SIGSTOP: connections are still accepted by the kernel, nothing is answered.</summary>
+    /// <summary>Whether the instance is paused as by SIGSTOP: the kernel still accepts connections, but nothing is answered.</summary>
     public bool IsFrozen { get; set; }
 
     /// <summary>The instance ignores orders to change its role.</summary>
@@ -32,7 +32,7 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
     /// <summary>As a master, the instance reports that it refuses writes because it has no lease.</summary>
     public bool HasLostLease { get; set; }
 
-    /// <summary>The port of the master it follows; 0 for a master.</summary>
+    /// <summary>The port of the master that the instance follows; 0 if it is a master.</summary>
     public int MasterPort { get; set; }
 
     public long FollowsSince { get; set; }
@@ -41,7 +41,7 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
 
     public int Priority { get; set; } = 100;
 
-    /// <summary>The sentinel behind each INFO that it has answered.</summary>
+    /// <summary>The sentinel that sent each INFO request that the instance has answered.</summary>
     public List<string> InfoAskers { get; } = [];
 
     /// <summary>The downtime that the instance reports while its link to its master is down.</summary>

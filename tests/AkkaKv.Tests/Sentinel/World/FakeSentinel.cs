@@ -25,15 +25,15 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
     /// <summary>The process is paused until this time; incoming data wait in its sockets.</summary>
     public long PausedUntil { get; set; }
 
-    /// <summary>The last persisted state.</summary>
+    /// <summary>The sentinel's last persisted state.</summary>
     public MasterState? Disk { get; set; }
 
-    /// <summary>How often it has written its state.</summary>
+    /// <summary>How often the sentinel has persisted its state.</summary>
     public int WriteCount { get; private set; }
 
     public List<FailoverTimeline> Timelines { get; } = [];
 
-    /// <summary>The scripts that were asked for, with their arguments.</summary>
+    /// <summary>The scripts that the sentinel has asked to run, with their arguments.</summary>
     public List<string> Scripts { get; } = [];
 
     public List<AnnounceMaster> Announcements { get; } = [];
@@ -94,7 +94,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
         Schedule();
     }
 
-    /// <summary>A command that the monitor answers.</summary>
+    /// <summary>Executes a SENTINEL command that the monitor answers.</summary>
     public void Execute(SentinelArguments request, ReplyWriter reply)
     {
         MasterCommands.Execute(Monitor ?? throw new InvalidOperationException($"{Id} has crashed."), world.Now, request, reply, _outbox);
@@ -102,7 +102,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
         Schedule();
     }
 
-    /// <summary>Delivers an input later, to this incarnation only.</summary>
+    /// <summary>Delivers an input to the monitor after a delay, unless the sentinel has restarted meanwhile.</summary>
     public void FeedAfter(long delayMs, SentinelInput input)
     {
         var incarnation = _incarnation;

@@ -31,7 +31,7 @@ internal sealed class MonitorProbe
 
     public long Now { get; private set; }
 
-    /// <summary>All effects so far.</summary>
+    /// <summary>All effects that the monitor has produced so far.</summary>
     public List<SentinelEffect> Effects { get; } = [];
 
     public IEnumerable<string> Events => Effects.OfType<PublishEvent>().Select(happened => $"{happened.Channel} {happened.Message}");
@@ -66,7 +66,7 @@ internal sealed class MonitorProbe
         return this;
     }
 
-    /// <summary>The link is up and the instance answered its first PING and INFO.</summary>
+    /// <summary>Simulates the link coming up, and the instance answering its first PING and INFO.</summary>
     public MonitorProbe Connect(string info = "run_id:aaaa\r\nrole:master\r\n")
     {
         Feed(TimePassed.Instance);

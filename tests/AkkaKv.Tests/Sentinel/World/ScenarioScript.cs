@@ -105,7 +105,7 @@ internal sealed class ScenarioScript
         _shown = _world.Trace.Count;
     }
 
-    /// <summary><c>replica PORT MASTER [offset N] [priority N]</c></summary>
+    /// <summary>Runs the scenario line <c>replica PORT MASTER [offset N] [priority N]</c>, which adds a replica.</summary>
     private void AddReplica(string[] words)
     {
         var replica = _world.AddInstance(int.Parse(words[1]), int.Parse(words[2]));

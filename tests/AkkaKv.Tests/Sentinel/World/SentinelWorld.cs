@@ -39,7 +39,7 @@ internal sealed class SentinelWorld
         return instance;
     }
 
-    /// <summary>A sentinel; one without declared voters talks to the others as to Redis's, by RESP alone.</summary>
+    /// <summary>Adds a sentinel. One without declared voters talks to the others as to Redis Sentinels, by RESP alone.</summary>
     public void AddSentinel(string id, MasterSettings settings, DeclaredVoters? voters)
     {
         _sentinels[id] = new FakeSentinel(this, id, settings, voters);
@@ -48,7 +48,7 @@ internal sealed class SentinelWorld
 
     public void After(long delayMs, Action action) => _agenda.Enqueue(action, (Now + delayMs, _order++));
 
-    /// <summary>Lets time pass.</summary>
+    /// <summary>Advances the virtual clock, and runs the sentinels and data nodes meanwhile.</summary>
     public void Run(long durationMs)
     {
         var end = Now + durationMs;
