@@ -25,19 +25,19 @@ public sealed class CommandContext
         Engine = engine;
         ChangedFields = new ChangedFields(this);
 
-        // A placeholder until the first command, so that handlers need no null check.
+        // The session is a placeholder until the first command, so that handlers need no null check.
         Session = new ClientSession(0, new NoHost(), "", "", 0);
         Row = engine.PingRow;
         Database = engine.Store[0];
     }
 
-    /// <summary>The engine.</summary>
+    /// <summary>The engine that runs the command.</summary>
     public CommandEngine Engine { get; }
 
-    /// <summary>All databases.</summary>
+    /// <summary>The store that holds all databases.</summary>
     public Store Store => Engine.Store;
 
-    /// <summary>The settings in force.</summary>
+    /// <summary>The server's current settings.</summary>
     public ServerSettings Settings => Engine.Settings;
 
     /// <summary>The connection that the command came from.</summary>
@@ -49,7 +49,7 @@ public sealed class CommandContext
     /// <summary>The request. <c>Args[0]</c> is the command name; for a subcommand, <c>Args[1]</c> is the subcommand name.</summary>
     public Arguments Args { get => _args; internal set => _args = value; }
 
-    /// <summary>Where the reply goes.</summary>
+    /// <summary>The writer for the command's reply.</summary>
     public ReplyWriter Reply => Session.Reply;
 
     /// <summary>The database that the session has selected.</summary>
@@ -127,7 +127,7 @@ public sealed class CommandContext
         return entry;
     }
 
-    /// <summary>For EXISTS, TYPE and TTL, which do not touch the access clock. At redis-version 8.8 they count a hit or a miss.</summary>
+    /// <summary>Looks up a key for EXISTS, TYPE and TTL, without touching the access clock. At redis-version 8.8 the lookup counts a hit or a miss.</summary>
     public Entry LookupMetadata(ReadOnlySpan<byte> key) => Settings.RepliesAsRedis8 ? LookupCounted(key) : Lookup(key);
 
     /// <summary>Looks up <paramref name="key"/> for a write: as <see cref="LookupRead"/>, but counts no hit or miss.</summary>
@@ -142,24 +142,20 @@ public sealed class CommandContext
         return entry;
     }
 
-    /// <summary>As <see cref="LookupRead"/> without counting and without touching the access clock.</summary>
+    /// <summary>Looks up a key like <see cref="LookupRead"/>, but counts no hit or miss and does not touch the access clock.</summary>
     public Entry LookupQuiet(ReadOnlySpan<byte> key) => Lookup(key);
 
-    /// <summary>As <see cref="LookupRead"/> in another database than the selected one (COPY, MOVE).</summary>
+    /// <summary>Looks up a key in a database other than the selected one (COPY, MOVE).</summary>
     public Entry LookupIn(Database database, ReadOnlySpan<byte> key) => Lookup(database, key);
 
-    /// <summary>
-    /// <see cref="LookupRead"/> for a command on values of one type; the key may be missing. False: it holds another type, and the error is written.
-    /// </summary>
+    /// <summary>Looks up a key of the given type for a read; the key may be missing. If the key holds another type, writes the error and returns false.</summary>
     public bool TryRead(ReadOnlySpan<byte> key, DataType type, out Entry entry)
     {
         entry = LookupRead(key);
         return IsOrMissing(entry, type);
     }
 
-    /// <summary>
-    /// <see cref="LookupWrite"/> for a command on values of one type; the key may be missing. False: it holds another type, and the error is written.
-    /// </summary>
+    /// <summary>Looks up a key of the given type for a write; the key may be missing. If the key holds another type, writes the error and returns false.</summary>
     public bool TryWrite(ReadOnlySpan<byte> key, DataType type, out Entry entry)
     {
         entry = LookupWrite(key);
@@ -187,7 +183,7 @@ public sealed class CommandContext
     /// </summary>
     public void SignalModified(ReadOnlySpan<byte> key) => SignalModified(Database, key);
 
-    /// <summary>As <see cref="SignalModified(ReadOnlySpan{byte})"/>, in another database.</summary>
+    /// <summary>Reports that a key was created, changed or removed in the given database; see <see cref="SignalModified(ReadOnlySpan{byte})"/>.</summary>
     public void SignalModified(Database database, ReadOnlySpan<byte> key)
     {
         Changes++;
@@ -206,7 +202,7 @@ public sealed class CommandContext
     public void NotifyKeyspaceEvent(KeyspaceEvents kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key) =>
         NotifyKeyspaceEvent(kind, name, key, Database);
 
-    /// <summary>As the other overload, in another database.</summary>
+    /// <summary>Publishes a keyspace event for a key in the given database, if that class of events is enabled.</summary>
     public void NotifyKeyspaceEvent(KeyspaceEvents kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, Database database)
     {
         if ((Settings.NotifyKeyspaceEvents & kind) != 0)
@@ -231,7 +227,7 @@ public sealed class CommandContext
     internal DataType? TypeAt(Database database, ReadOnlySpan<byte> key) =>
         Engine.KeyChanges.AnnouncesOverwrites && database.Find(key) is { Exists: true } entry ? entry.Type : null;
 
-    /// <summary>The running command is not propagated, whatever it changed.</summary>
+    /// <summary>Keeps the running command from being propagated, whatever it changed.</summary>
     public void PropagateNothing() => Engine.Propagation.Suppress();
 
     /// <summary>Propagates the running command unchanged even though it changed no key (FLUSHALL on an empty store).</summary>
@@ -246,7 +242,7 @@ public sealed class CommandContext
     /// </summary>
     public void PropagateInstead(int argumentCount) => PropagateInstead(Database, argumentCount);
 
-    /// <summary>As <see cref="PropagateInstead(int)"/>, in another database.</summary>
+    /// <summary>Propagates another command in the given database instead of the running command; see <see cref="PropagateInstead(int)"/>.</summary>
     public void PropagateInstead(Database database, int argumentCount)
     {
         Engine.Propagation.Suppress();
@@ -300,7 +296,7 @@ public sealed class CommandContext
     /// <summary>Whether argument <paramref name="index"/> is the word <paramref name="word"/>, in any case.</summary>
     public bool IsWord(int index, ReadOnlySpan<byte> word) => System.Text.Ascii.EqualsIgnoreCase(Args[index], word);
 
-    /// <summary>The first argument from <paramref name="start"/> on that is this word, or -1.</summary>
+    /// <summary>The index of the first argument from <paramref name="start"/> on that equals <paramref name="word"/>, or -1.</summary>
     public int IndexOfWord(int start, ReadOnlySpan<byte> word)
     {
         for (int index = start; index < Args.Count; index++)

@@ -32,7 +32,7 @@ public sealed class CommandEngine : IDisposable
     private readonly RequestPrefetcher _lookAhead;
     private bool _executing;
 
-    /// <summary>An engine over <paramref name="store"/>.</summary>
+    /// <summary>Creates a command engine that works on <paramref name="store"/>.</summary>
     public CommandEngine(
         Store store, ServerSettings settings, IServerControl server, IReplicationControl replication, IReplicationStream stream, ulong randomSeed)
     {
@@ -88,13 +88,13 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The commands under their Redis names. <see cref="ServerSettings.Commands"/> has the names after rename-command.</summary>
     public CommandTable Table { get; } = CommandTable.Default;
 
-    /// <summary>The data.</summary>
+    /// <summary>The store that holds all databases.</summary>
     public Store Store { get; }
 
     /// <summary>The store's memory usage when the engine was created, in bytes.</summary>
     internal long StartupMemory { get; }
 
-    /// <summary>The settings in force.</summary>
+    /// <summary>The server's current settings.</summary>
     public ServerSettings Settings { get; }
 
     /// <summary>The ACL users and their permissions.</summary>
@@ -115,22 +115,22 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Latency spikes by event, for LATENCY.</summary>
     public LatencyMonitor LatencyMonitor { get; } = new();
 
-    /// <summary>Slow commands.</summary>
+    /// <summary>The log of slow commands, for SLOWLOG.</summary>
     public CommandLog SlowLog { get; }
 
     /// <summary>Records the time and traffic of each command.</summary>
     internal CallRecorder Calls { get; }
 
-    /// <summary>Channels and their listeners.</summary>
+    /// <summary>The pub/sub channels and their subscribers.</summary>
     public PubSubHub PubSub { get; }
 
-    /// <summary>Client-side caching.</summary>
+    /// <summary>The keys tracked for client-side caching (CLIENT TRACKING).</summary>
     public TrackingTable Tracking { get; }
 
-    /// <summary>Watched keys.</summary>
+    /// <summary>The keys that clients watch with WATCH.</summary>
     public WatchedKeys WatchedKeys { get; }
 
-    /// <summary>Keys that sessions wait for.</summary>
+    /// <summary>The keys that sessions are blocked on.</summary>
     internal AwaitedKeys AwaitedKeys { get; }
 
     /// <summary>Keys that MIGRATE is sending to other servers.</summary>
@@ -139,7 +139,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The clients in MONITOR mode.</summary>
     public MonitorSessions Monitors { get; } = new();
 
-    /// <summary>CLIENT PAUSE.</summary>
+    /// <summary>Which commands are paused by CLIENT PAUSE, a failover or a missing lease.</summary>
     public PauseState Pause { get; } = new();
 
     /// <summary>What clients may do on the master of a shard with a quorum.</summary>
@@ -176,7 +176,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Writes executed commands to the replication stream.</summary>
     public Propagation Propagation { get; }
 
-    /// <summary>Freeing of large values and of whole databases.</summary>
+    /// <summary>Frees large values and whole databases, at once or in the background.</summary>
     internal LazyFree LazyFree { get; }
 
     /// <summary>Evicts keys to enforce maxmemory.</summary>
@@ -188,22 +188,22 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Compacts fragmented key memory.</summary>
     internal Defragmentation Defragmentation { get; }
 
-    /// <summary>Removal of expired keys.</summary>
+    /// <summary>Removes expired keys.</summary>
     public ExpiryPolicy Expiry { get; }
 
     /// <summary>Background work that must keep pace with the requests.</summary>
     internal BackgroundWork BackgroundWork { get; }
 
-    /// <summary>Scripts and functions.</summary>
+    /// <summary>Runs Lua scripts and functions.</summary>
     internal ScriptEngine Scripts { get; }
 
-    /// <summary>Closes connections.</summary>
+    /// <summary>Closes client connections.</summary>
     public SessionClosing Closing { get; }
 
     /// <summary>Session changes that routers must learn about when they reconnect.</summary>
     public RouterSessions Routers { get; }
 
-    /// <summary>The work between requests.</summary>
+    /// <summary>The engine's periodic and background work between requests.</summary>
     public Housekeeping Housekeeping { get; }
 
     /// <summary>Reports changed keys to WATCH, blocked clients, client-side caches and indexes.</summary>
@@ -221,7 +221,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Exports and imports users, functions, scripts and settings, for files and other nodes.</summary>
     public ServerDefinitions Definitions { get; }
 
-    /// <summary>For commands that choose at random, and for eviction.</summary>
+    /// <summary>The random number source for eviction and for commands that choose at random.</summary>
     internal RandomSequence Random { get; }
 
     /// <summary>The blocked sessions.</summary>
@@ -296,7 +296,7 @@ public sealed class CommandEngine : IDisposable
     public bool MustAuthenticate(ClientSession session) => !session.IsAuthenticated && !Access.Default.IsOpen;
 
     /// <summary>Prefetches the memory that the next requests of <paramref name="session"/> will touch. Useful from two requests on; changes nothing.</summary>
-    /// <param name="session">The connection.</param>
+    /// <param name="session">The session that sent the requests.</param>
     /// <param name="batch">The connection's pending requests.</param>
     /// <param name="first">The index of the next request.</param>
     /// <returns>The index of the request before which to prefetch again.</returns>
@@ -312,9 +312,9 @@ public sealed class CommandEngine : IDisposable
     internal int LookAhead(Database database, in Arguments request, int first, int step) => _lookAhead.AtKeys(database, request, first, step);
 
     /// <summary>Executes one request of <paramref name="session"/>; the reply goes to its output.</summary>
-    /// <param name="session">The connection.</param>
+    /// <param name="session">The session that sent the request.</param>
     /// <param name="request">The request; it is not kept, so its buffer may be reused afterwards.</param>
-    /// <param name="nowMs">The time, Unix milliseconds.</param>
+    /// <param name="nowMs">The current time in Unix milliseconds.</param>
     /// <param name="follows">
     /// Whether this request directly follows another executed one. Its timing then starts at that one's end, which saves one of two clock reads.
     /// </param>

@@ -5,7 +5,7 @@ namespace AkkaKv.Slots;
 /// <summary>A data node's own state during a manual cluster bootstrap. Nodes exchange it as one line of text.</summary>
 /// <param name="Node">The node's address.</param>
 /// <param name="BusPort">The cluster port, on which the nodes will talk to each other.</param>
-/// <param name="Stamp">The version of this state; a larger stamp is newer.</param>
+/// <param name="Stamp">The version of the node's bootstrap state; a larger stamp is newer.</param>
 /// <param name="Slots">The slots assigned to the node.</param>
 /// <param name="MasterId">The id of the master that the node will replicate; empty for none.</param>
 /// <param name="ShardName">The node's shard in an existing cluster; empty if it has none yet.</param>
@@ -13,8 +13,8 @@ public sealed record BootstrapNode(ShardNode Node, int BusPort, long Stamp, IRea
 {
     private const string None = "-";
 
-    /// <summary>Reads what <see cref="ToString"/> wrote.</summary>
-    /// <exception cref="FormatException">The line is malformed.</exception>
+    /// <summary>Parses a node's bootstrap state from the line that <see cref="ToString"/> wrote.</summary>
+    /// <exception cref="FormatException">The line is not a valid bootstrap state of a node.</exception>
     public static BootstrapNode Parse(string line)
     {
         var parts = line.Split(' ');

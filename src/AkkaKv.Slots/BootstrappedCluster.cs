@@ -10,11 +10,11 @@ namespace AkkaKv.Slots;
 public sealed record BootstrappedShard(string Name, IReadOnlyList<SlotRange> Slots, IReadOnlyList<ShardNode> Nodes);
 
 /// <summary>A data node whose process is a sentinel, too.</summary>
-/// <param name="Node">The data node.</param>
+/// <param name="Node">The data node that also runs a sentinel.</param>
 /// <param name="BusPort">The cluster port, on which the processes talk to each other.</param>
 public sealed record BootstrappedVoter(ShardNode Node, int BusPort)
 {
-    /// <summary>The name of the process.</summary>
+    /// <summary>The voter's process name, built from its host and port.</summary>
     public string Name => $"{Node.Host.Replace(':', '_')}-{Node.Port}";
 }
 
@@ -25,7 +25,7 @@ public sealed record BootstrappedVoter(ShardNode Node, int BusPort)
 /// <param name="Shards">The initial shards.</param>
 public sealed record BootstrappedCluster(string Secret, int NodesPerShard, IReadOnlyList<BootstrappedVoter> Voters, IReadOnlyList<BootstrappedShard> Shards)
 {
-    /// <summary>The most voters. Masters vote, as in Redis Cluster, and replicas too if there are few masters. More voters would only add traffic.</summary>
+    /// <summary>The maximum number of voters. Masters vote, as in Redis Cluster, and replicas too if there are few masters. More voters would only add traffic.</summary>
     private const int VotersMax = 5;
 
     /// <summary>Builds the cluster from its masters and replicas, and picks the voters.</summary>
@@ -35,7 +35,7 @@ public sealed record BootstrappedCluster(string Secret, int NodesPerShard, IRead
     {
         List<BootstrapNode> nodes = [.. shards.Select(shard => shard.Master), .. shards.SelectMany(shard => shard.Replicas)];
 
-        // Use an odd number: one more voter would also need one more vote for a majority.
+        // Use an odd number of voters: one more voter would also need one more vote for a majority.
         var voters = Math.Min(VotersMax, nodes.Count - (nodes.Count % 2 == 0 ? 1 : 0));
         return new BootstrappedCluster(
             secret,
@@ -45,7 +45,7 @@ public sealed record BootstrappedCluster(string Secret, int NodesPerShard, IRead
                 new BootstrappedShard($"shard{index + 1}", shard.Master.Slots, [shard.Master.Node, .. shard.Replicas.Select(replica => replica.Node)]))]);
     }
 
-    /// <summary>Reads what <see cref="ToJson"/> wrote.</summary>
+    /// <summary>Parses a bootstrapped cluster from the JSON that <see cref="ToJson"/> wrote.</summary>
     /// <exception cref="FormatException">The JSON does not describe a cluster.</exception>
     public static BootstrappedCluster Parse(JsonElement json)
     {

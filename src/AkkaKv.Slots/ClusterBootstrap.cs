@@ -7,7 +7,7 @@ namespace AkkaKv.Slots;
 /// The bootstrap of a manually created cluster, as with <c>redis-cli --cluster create</c>: standalone nodes are given their slots, meet each other, and are
 /// assigned their masters. The cluster can start when every slot has a master and every node has a role.
 /// </summary>
-/// <remarks>Each node changes only its own state, and gossips all the states that it knows. So all nodes converge, in whatever order they meet.</remarks>
+/// <remarks>During a bootstrap each node changes only its own state, and gossips all the states that it knows. So all nodes converge, in whatever order they meet.</remarks>
 public sealed class ClusterBootstrap
 {
     /// <summary>How long nothing must change before the cluster starts, so that the creating tool can check it once more.</summary>
@@ -24,20 +24,20 @@ public sealed class ClusterBootstrap
     private readonly SortedDictionary<string, BootstrapNode> _nodes = new(StringComparer.Ordinal);
     private readonly HashSet<ShardNode> _toMeet = [];
 
-    /// <summary>Lines that were already parsed, because most gossip repeats known state.</summary>
+    /// <summary>The gossip lines that were already parsed, kept because most gossip repeats known state.</summary>
     private readonly HashSet<string> _read = new(StringComparer.Ordinal);
     private long _changedAt;
     private long _askAt;
     private int _asked;
     private string? _told;
 
-    /// <summary>Starts with no other known nodes.</summary>
+    /// <summary>Starts a cluster bootstrap in which this node knows no other nodes.</summary>
     /// <param name="self">This node's address, as far as it knows it.</param>
-    /// <param name="busPort">The cluster port, on which it will talk to the others.</param>
-    /// <param name="now">Unix milliseconds.</param>
+    /// <param name="busPort">The cluster port, on which this node will talk to the other nodes.</param>
+    /// <param name="now">The current time in Unix milliseconds.</param>
     public ClusterBootstrap(ShardNode self, int busPort, long now) => SetOwn(new BootstrapNode(self, busPort, now, [], ""), now);
 
-    /// <summary>This node's own state.</summary>
+    /// <summary>This node's own bootstrap state: its address, slots and master.</summary>
     public BootstrapNode Own { get; private set; }
 
     /// <summary>The cluster that this node is about to join, because a node that it has met belongs to it; null if there is none yet.</summary>
@@ -134,10 +134,10 @@ public sealed class ClusterBootstrap
     }
 
     /// <summary>Merges another node's gossip. Returns whether any of it was new.</summary>
-    /// <param name="text">The result of that node's <see cref="ToGossip"/>.</param>
+    /// <param name="text">The result of the other node's <see cref="ToGossip"/>.</param>
     /// <param name="from">The address at which the node was contacted, which may differ from its own; null if it contacted this node.</param>
-    /// <param name="now">Unix milliseconds.</param>
-    /// <exception cref="FormatException">The text is malformed.</exception>
+    /// <param name="now">The current time in Unix milliseconds.</param>
+    /// <exception cref="FormatException">The gossip text is malformed.</exception>
     public bool MergeGossip(string text, ShardNode? from, long now)
     {
         var isNews = false;
@@ -178,7 +178,7 @@ public sealed class ClusterBootstrap
 
     /// <summary>Creates the cluster if it is ready to start and this node is the master of slot 0; otherwise returns null.</summary>
     /// <param name="secret">The cluster's secret.</param>
-    /// <param name="now">Unix milliseconds.</param>
+    /// <param name="now">The current time in Unix milliseconds.</param>
     public BootstrappedCluster? TryCreateCluster(string secret, long now)
     {
         if (Joined is not null || _toMeet.Count > 0 || now - _changedAt < QuietMs || !Has(Own, 0))
@@ -217,7 +217,7 @@ public sealed class ClusterBootstrap
             master.ShardName, master.Slots, [master.Node, .. Replicas(master).Select(replica => replica.Node).Where(node => node.Id != Own.Node.Id), Own.Node]);
     }
 
-    /// <summary>The current state as a cluster view, for clients.</summary>
+    /// <summary>The current bootstrap state as a cluster view, for clients.</summary>
     public ClusterView View()
     {
         var shards = Masters().Select((master, index) => (Name: $"shard{index + 1}", Master: master)).ToList();

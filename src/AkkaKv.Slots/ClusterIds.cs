@@ -6,13 +6,13 @@ namespace AkkaKv.Slots;
 /// </summary>
 public static class ClusterIds
 {
-    /// <summary>The process belongs to a cluster and has not learned its id yet.</summary>
+    /// <summary>The cluster id claimed by a process that belongs to a cluster but has not learned the real id yet.</summary>
     public const string Pending = "pending";
 
-    /// <summary>The number of hexadecimal digits of an id.</summary>
+    /// <summary>The number of hexadecimal digits in a cluster id.</summary>
     public const int Length = 32;
 
-    /// <summary>Whether the text is an id.</summary>
+    /// <summary>Whether the text is a valid cluster id.</summary>
     public static bool IsId(string text) => text.Length == Length && text.All(char.IsAsciiHexDigitLower);
 
     /// <summary>

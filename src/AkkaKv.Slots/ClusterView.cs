@@ -8,7 +8,7 @@ namespace AkkaKv.Slots;
 /// <param name="shards">The known shards, ordered by name.</param>
 public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
 {
-    /// <summary>The empty view, before any update.</summary>
+    /// <summary>The empty cluster view, before any update.</summary>
     public static readonly ClusterView Unknown = new(null, []);
 
     private readonly Dictionary<string, Shard> _byName = shards.ToDictionary(shard => shard.Name, StringComparer.Ordinal);
@@ -33,20 +33,20 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     /// <summary>Whether a shard has slots, or is the target of a move.</summary>
     public bool HasOrAwaitsSlots(string shardName) => map is not null && (map.RangesOf(shardName).Count > 0 || map.Moves.Any(move => move.To == shardName));
 
-    /// <summary>A view with this map, if it is newer.</summary>
+    /// <summary>Returns a cluster view with the given slot map, if that map is newer.</summary>
     public ClusterView With(SlotMap next) => next.Version <= (map?.Version ?? 0) ? this : new ClusterView(next, shards);
 
-    /// <summary>A view with this shard, unless a later epoch of it is known.</summary>
+    /// <summary>Returns a cluster view with the given shard, unless a later epoch of that shard is known.</summary>
     public ClusterView With(Shard shard) => With([shard]);
 
-    /// <summary>A view with these shards, except those for which a later epoch is known.</summary>
+    /// <summary>Returns a cluster view with the given shards, except those for which a later epoch is known.</summary>
     public ClusterView With(IEnumerable<Shard> told)
     {
         var news = told.Where(shard => Find(shard.Name) is not { } known || (known.Epoch <= shard.Epoch && !known.Equals(shard))).ToList();
         return news.Count == 0 ? this : Replace(news);
     }
 
-    /// <summary>A view with these shards, even if later epochs of them are known.</summary>
+    /// <summary>Returns a cluster view with the given shards, even if later epochs of them are known.</summary>
     public ClusterView Replace(IEnumerable<Shard> told) =>
         new(map, [.. told.UnionBy(shards, shard => shard.Name).OrderBy(shard => shard.Name, StringComparer.Ordinal)]);
 
@@ -54,7 +54,7 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     public IReadOnlyList<Shard> NewerThan(IEnumerable<Shard> told) =>
         [.. told.Where(shard => Find(shard.Name)?.Epoch > shard.Epoch).Select(shard => Find(shard.Name)!)];
 
-    /// <summary>A view without the shards that are neither listed nor own any slots.</summary>
+    /// <summary>Returns a cluster view without the shards that are neither in the given list nor own any slots.</summary>
     public ClusterView Only(IReadOnlyList<Shard> named)
     {
         var names = named.Select(shard => shard.Name).ToHashSet(StringComparer.Ordinal);
@@ -76,7 +76,7 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
             text.AppendJoin(',', shard.Hostnames);
         }
 
-        // FNV-1a.
+        // The view's digest is a 64-bit FNV-1a hash.
         var hash = 14695981039346656037;
         foreach (var chunk in text.GetChunks())
         {

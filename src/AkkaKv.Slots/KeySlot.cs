@@ -6,7 +6,7 @@ namespace AkkaKv.Slots;
 /// </summary>
 public static class KeySlot
 {
-    /// <summary>Number of slots.</summary>
+    /// <summary>The number of hash slots in a cluster.</summary>
     public const int Count = 16384;
 
     private const int Slices = 4;
@@ -14,7 +14,7 @@ public static class KeySlot
     /// <summary>The CRC of each byte, then of each byte with one, two and three zeros behind it.</summary>
     private static readonly ushort[] Table = BuildTable();
 
-    /// <summary>The slot of a key.</summary>
+    /// <summary>Computes the hash slot of a key.</summary>
     public static int Of(ReadOnlySpan<byte> key)
     {
         var open = key.IndexOf((byte)'{');

@@ -1,9 +1,9 @@
 namespace AkkaKv.Slots;
 
 /// <summary>The weights of the three components of a shard's load; they sum to 1.</summary>
-/// <param name="Slots">The weight of the number of slots.</param>
-/// <param name="Bytes">The weight of the keys' memory.</param>
-/// <param name="Commands">The weight of the command rate.</param>
+/// <param name="Slots">The weight of the slot count in a shard's load.</param>
+/// <param name="Bytes">The weight of the keys' memory in a shard's load.</param>
+/// <param name="Commands">The weight of the command rate in a shard's load.</param>
 public sealed record LoadWeights(double Slots, double Bytes, double Commands)
 {
     /// <summary>Returns a function that gives each slot's fraction of the shard's load.</summary>

@@ -30,10 +30,10 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     /// <summary>Whether automatic rebalancing is on. Leaving shards are drained regardless.</summary>
     public bool IsOn { get; set; } = true;
 
-    /// <summary>Shards that neither give nor receive slots. Leaving shards are drained regardless.</summary>
+    /// <summary>The shards that rebalancing neither takes slots from nor gives slots to. Leaving shards are drained regardless.</summary>
     public IReadOnlyCollection<string> Except { get; set; } = [];
 
-    /// <summary>Records a master's load report. Returns the share to move now, or null.</summary>
+    /// <summary>Records a master's load report. Returns the rebalancing move to start now, or null.</summary>
     public RebalanceMove? Hear(ShardLoad load, ClusterView view, long now)
     {
         _loads[load.ShardName] = (load, now);

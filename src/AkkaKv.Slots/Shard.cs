@@ -3,23 +3,23 @@ namespace AkkaKv.Slots;
 /// <summary>A master and its replicas.</summary>
 /// <param name="Name">The name under which the sentinels watch the shard.</param>
 /// <param name="Epoch">The epoch of the failover that chose this master; a larger epoch is newer.</param>
-/// <param name="Master">The master.</param>
-/// <param name="Replicas">The replicas, always in the same order.</param>
+/// <param name="Master">The shard's master node.</param>
+/// <param name="Replicas">The shard's replicas, always in the same order.</param>
 public sealed record Shard(string Name, long Epoch, ShardNode Master, IReadOnlyList<ShardNode> Replicas)
 {
-    /// <summary>40 hexadecimal digits, for CLUSTER MYSHARDID.</summary>
+    /// <summary>The shard's id for CLUSTER MYSHARDID: 40 hexadecimal digits.</summary>
     public string Id => IdOf(Name);
 
-    /// <summary>The id of the shard of this name.</summary>
+    /// <summary>Derives a shard's id from its name.</summary>
     public static string IdOf(string name) => ShardNode.IdOf("shard " + name);
 
-    /// <summary>The master, then the replicas.</summary>
+    /// <summary>The shard's nodes: the master, then the replicas.</summary>
     public IEnumerable<ShardNode> Nodes => Replicas.Prepend(Master);
 
     /// <summary>The <c>cluster-announce-hostname</c> of each of the <see cref="Nodes"/>, used only for clients; empty if none of them has one.</summary>
     public IReadOnlyList<string> Hostnames { get; init; } = [];
 
-    /// <summary>The host name that a node of this address announces; empty: none.</summary>
+    /// <summary>The host name that the shard's node at the given address announces; empty if it announces none.</summary>
     public string HostnameOf(ShardNode node) =>
         Hostnames.Count == 0 ? "" : Nodes.Zip(Hostnames).FirstOrDefault(named => named.First.Id == node.Id).Second ?? "";
 

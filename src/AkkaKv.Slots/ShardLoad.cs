@@ -1,9 +1,9 @@
 namespace AkkaKv.Slots;
 
 /// <summary>A shard's memory use and command rate.</summary>
-/// <param name="ShardName">The shard.</param>
+/// <param name="ShardName">The name of the shard whose load is reported.</param>
 /// <param name="Bytes">The memory of the shard's keys.</param>
-/// <param name="CommandsPerSecond">The rate of commands that its master executes.</param>
+/// <param name="CommandsPerSecond">The commands per second that the shard's master executes.</param>
 public sealed record ShardLoad(string ShardName, long Bytes, long CommandsPerSecond)
 {
     /// <summary>Whether the shard is to be drained of all its slots.</summary>

@@ -10,16 +10,16 @@ namespace AkkaKv.Slots;
 /// <param name="IsDown">Whether the sentinels see the node as down.</param>
 public sealed record ShardNode(HostPort Address, bool IsDown = false)
 {
-    /// <summary>A node that is not down, from the parts of its address.</summary>
+    /// <summary>Creates a data node that is not down from its host and port.</summary>
     public ShardNode(string host, int port)
         : this(new HostPort(host, port))
     {
     }
 
-    /// <summary>The host of <see cref="Address"/>.</summary>
+    /// <summary>The host of the data node's <see cref="Address"/>.</summary>
     public string Host => Address.Host;
 
-    /// <summary>The port of <see cref="Address"/>.</summary>
+    /// <summary>The port of the data node's <see cref="Address"/>.</summary>
     public int Port => Address.Port;
 
     /// <summary>
@@ -28,7 +28,7 @@ public sealed record ShardNode(HostPort Address, bool IsDown = false)
     /// </summary>
     public string Id { get; } = IdOf(string.Create(CultureInfo.InvariantCulture, $"{Address.Host}:{Address.Port}"));
 
-    /// <summary>Derives an id from a name.</summary>
+    /// <summary>Derives a node or shard id of 40 hexadecimal digits from a name.</summary>
     internal static string IdOf(string name) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..40];
 
     /// <inheritdoc/>

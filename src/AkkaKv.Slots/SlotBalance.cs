@@ -24,10 +24,10 @@ public static class SlotBalance
     private const long BytesMin = 256L * 1024 * 1024;
     private const long CommandsPerSecondMin = 20_000;
 
-    /// <summary>The next share to move; null if there is none, or a move is already running.</summary>
-    /// <param name="map">The slot map.</param>
+    /// <summary>Plans the next rebalancing move; null if none is needed or a move is already running.</summary>
+    /// <param name="map">The cluster's current slot map.</param>
     /// <param name="loads">The loads of all shards that can have slots.</param>
-    /// <param name="newcomers">The shards that have not received their share yet.</param>
+    /// <param name="newcomers">The new shards that have not received their share of the slots yet.</param>
     public static RebalanceMove? Plan(SlotMap map, IReadOnlyList<ShardLoad> loads, IReadOnlySet<string> newcomers)
     {
         var staying = loads.Where(load => !load.Leaves).ToList();
@@ -83,7 +83,7 @@ public static class SlotBalance
         var least = candidates.MinBy(shard => shard.Share);
         var isUneven = least.Share < average * (1 - Tolerance) || (newcomers.Count == 0 && most.Share > average * (1 + Tolerance));
 
-        // Neither shard may end up on the other side of the average.
+        // Neither the source nor the target shard may end up on the other side of the average load.
         var amount = Math.Min(most.Share - average, average - least.Share);
         return isUneven && amount > 0
             ? new RebalanceMove(most.Load.ShardName, least.Load.ShardName, Math.Min(amount / most.Share, 0.99)) { Weights = most.Weights }

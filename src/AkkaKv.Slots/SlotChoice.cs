@@ -5,10 +5,7 @@ namespace AkkaKv.Slots;
 /// </summary>
 public static class SlotChoice
 {
-    /// <summary>
-    /// The most that may move, as a multiple of the requested fraction. At twice that fraction, the target would become the overloaded shard and move the slots
-    /// back.
-    /// </summary>
+    /// <summary>The most load that may move, as a multiple of the requested fraction. At twice that fraction, the target would become the overloaded shard and move the slots back.</summary>
     private const double ExcessMax = 1.25;
 
     /// <summary>The smallest fraction of a shard's load that is worth a move, unless the request itself is small.</summary>
@@ -16,8 +13,8 @@ public static class SlotChoice
 
     /// <summary>Picks slots that hold at least the requested fraction. One slot stays, unless everything is to move.</summary>
     /// <param name="owned">The shard's slots, in ascending order.</param>
-    /// <param name="partOf">Gives a slot's fraction of the shard's total.</param>
-    /// <param name="fraction">The requested fraction.</param>
+    /// <param name="partOf">Gives a slot's fraction of the shard's total load.</param>
+    /// <param name="fraction">The fraction of the shard's load that is to move.</param>
     public static IReadOnlyList<SlotRange> AtLeast(IReadOnlyList<int> owned, Func<int, double> partOf, double fraction) =>
         fraction >= 1 ? Join(owned) : Join(Take(owned, partOf, fraction, double.PositiveInfinity));
 

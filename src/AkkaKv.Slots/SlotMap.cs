@@ -21,7 +21,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     private bool[]? _hasSlots;
     private Dictionary<string, int>? _places;
 
-    /// <summary>Computed on demand and cached, since a map is immutable.</summary>
+    /// <summary>Each shard's slot ranges, computed on demand and cached, since a slot map is immutable.</summary>
     private IReadOnlyList<SlotRange>?[]? _ranges;
 
     private SlotMap(long version, IReadOnlyList<string> shards, ushort[] owners, SlotSpan[] spans, IReadOnlyList<SlotMove> moves) =>
@@ -33,7 +33,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// <summary>The names of the shards, in the order in which they were declared or added.</summary>
     public IReadOnlyList<string> Shards { get; }
 
-    /// <summary>The moves that are under way. No slot is in two of them.</summary>
+    /// <summary>The slot moves in progress. No slot is in two moves.</summary>
     public IReadOnlyList<SlotMove> Moves { get; }
 
     /// <summary>The number of slots that are assigned to any shard.</summary>
@@ -62,11 +62,11 @@ public sealed class SlotMap : IEquatable<SlotMap>
         return new SlotMap(1, [.. shards], owners, spans, []);
     }
 
-    /// <summary>A map from its parts, as it was stored or sent.</summary>
+    /// <summary>Builds a slot map from its parts, as it was stored or sent.</summary>
     /// <param name="version">The map's version.</param>
     /// <param name="shards">Every shard with its slots; no shard or slot may appear twice.</param>
-    /// <param name="moves">The moves that are under way; null: none.</param>
-    /// <exception cref="FormatException">The parts do not form a valid map.</exception>
+    /// <param name="moves">The slot moves in progress; null for none.</param>
+    /// <exception cref="FormatException">The version, shards and moves do not form a valid slot map.</exception>
     public static SlotMap Of(long version, IReadOnlyList<(string Shard, IReadOnlyList<SlotSpan> Slots)> shards, IReadOnlyList<SlotMove>? moves = null)
     {
         if (version < 1 || shards.Count is 0 or > ShardsMax || shards.Select(shard => shard.Shard).Distinct(StringComparer.Ordinal).Count() < shards.Count)
@@ -129,7 +129,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// <summary>The shard that owns a slot; null if it is unassigned.</summary>
     public string? OwnerOf(int slot) => IndexOfOwner(slot) is var index && index < 0 ? null : Shards[index];
 
-    /// <summary>The version that gave a slot to its shard.</summary>
+    /// <summary>The slot map version that assigned a slot to its current shard.</summary>
     public long SinceOf(int slot) => SpanOf(slot).Since;
 
     /// <summary>Whether the slot's previous shard handed it over itself. If so, that shard no longer serves it, and any keys left there are stale.</summary>
@@ -185,10 +185,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// </summary>
     public SlotMap With(IEnumerable<SlotRange> slots, string shard) => Assign([.. slots], shard, isHandedOver: false);
 
-    /// <summary>
-    /// Whether this map can be <paramref name="earlier"/> or one of its successors: every slot that it dates from that version or before has the same
-    /// assignment in both maps.
-    /// </summary>
+    /// <summary>Whether this slot map can be <paramref name="earlier"/> or a successor of it: every slot that this map dates from that version or before has the same assignment in both maps.</summary>
     public bool Follows(SlotMap earlier) => Version <= earlier.Version ? Equals(earlier) : Array.TrueForAll(_spans, span =>
         span.Since > earlier.Version
         || (earlier.SpanOf(span.Range.First) is var before && before.Since == span.Since && before.Range.Last >= span.Range.Last
@@ -214,7 +211,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
 
     private SlotMap Next() => new(Version + 1, Shards, _owners, _spans, Moves);
 
-    /// <summary>A copy with one more move; null if the source does not own the slots, or they are already moving.</summary>
+    /// <summary>A copy of the slot map with one more move; null if the source does not own the slots, or they are already moving.</summary>
     private SlotMap? With(SlotMove move)
     {
         var from = IndexOf(move.From);

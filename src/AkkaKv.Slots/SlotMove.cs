@@ -4,10 +4,10 @@ namespace AkkaKv.Slots;
 /// A move of slots between two shards, recorded in the slot map while it runs. Only the master that started it may complete it, because only that master knows
 /// whether the target has every key. A successor first cancels the move, and serves the slots only after that.
 /// </summary>
-/// <param name="Id">40 random hexadecimal digits, chosen by the source's master.</param>
-/// <param name="From">The source shard.</param>
-/// <param name="To">The target shard.</param>
-/// <param name="Slots">The slots, in ascending order.</param>
+/// <param name="Id">The slot move's id: 40 random hexadecimal digits, chosen by the source's master.</param>
+/// <param name="From">The shard that the slots move from.</param>
+/// <param name="To">The shard that the slots move to.</param>
+/// <param name="Slots">The slots to move, in ascending order.</param>
 public sealed record SlotMove(string Id, string From, string To, IReadOnlyList<SlotRange> Slots)
 {
     /// <summary>Whether the move includes a slot.</summary>
@@ -24,7 +24,7 @@ public sealed record SlotMove(string Id, string From, string To, IReadOnlyList<S
         return false;
     }
 
-    /// <summary>Whether the move includes any of these slots.</summary>
+    /// <summary>Whether the move includes any of the given slots.</summary>
     public bool HasAnyOf(IReadOnlyList<SlotRange> slots) => Slots.Any(mine => slots.Any(other => other.First <= mine.Last && mine.First <= other.Last));
 
     /// <inheritdoc/>

@@ -5,11 +5,11 @@ namespace AkkaKv.Slots;
 /// <summary>A range of consecutive slots, both ends included.</summary>
 public readonly record struct SlotRange(int First, int Last)
 {
-    /// <summary>The number of slots.</summary>
+    /// <summary>The number of slots in the range.</summary>
     public int Count => Last - First + 1;
 
-    /// <summary>Reads what <see cref="ToString"/> wrote.</summary>
-    /// <exception cref="FormatException">The text is not a range.</exception>
+    /// <summary>Parses a slot range from the text that <see cref="ToString"/> wrote.</summary>
+    /// <exception cref="FormatException">The text is not a slot range.</exception>
     public static SlotRange Parse(string text)
     {
         var parts = text.Split('-', 2);
@@ -17,7 +17,7 @@ public readonly record struct SlotRange(int First, int Last)
         return new SlotRange(first, parts.Length == 1 ? first : int.Parse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Parses user input; false unless it is a range of valid slots, the smaller one first.</summary>
+    /// <summary>Parses a slot range from user input; false unless both slots are valid and in ascending order.</summary>
     public static bool TryParse(string text, out SlotRange range)
     {
         try
@@ -32,7 +32,7 @@ public readonly record struct SlotRange(int First, int Last)
         }
     }
 
-    /// <summary>Sorts ranges, and merges those that touch or overlap.</summary>
+    /// <summary>Sorts slot ranges, and merges those that touch or overlap.</summary>
     public static List<SlotRange> Join(IEnumerable<SlotRange> ranges)
     {
         var joined = new List<SlotRange>();
@@ -76,7 +76,7 @@ public readonly record struct SlotRange(int First, int Last)
         }
     }
 
-    /// <summary>As Redis writes it: <c>0-5460</c>, or <c>7</c> for a single one.</summary>
+    /// <summary>Formats the slot range as Redis does: <c>0-5460</c>, or <c>7</c> for a single slot.</summary>
     public override string ToString() => First == Last
         ? First.ToString(CultureInfo.InvariantCulture)
         : string.Create(CultureInfo.InvariantCulture, $"{First}-{Last}");

@@ -4,19 +4,19 @@ namespace AkkaKv.Slots;
 /// Decides which slots a shard's master may serve, so that no two masters ever serve the same slot. The master's map must be at least as new as the version
 /// that its lease names. It serves a newly assigned slot only after the lease of the previous owner, which may not know of the change, has expired.
 /// </summary>
-/// <remarks>Time is monotonic milliseconds.</remarks>
-/// <param name="shardName">The shard.</param>
+/// <remarks>All times given to the slot serving rights are monotonic milliseconds.</remarks>
+/// <param name="shardName">The name of the shard whose master serves the slots.</param>
 /// <param name="leaseMaxMs">The maximum duration of a lease.</param>
 public sealed class SlotServingRights(string shardName, long leaseMaxMs)
 {
-    /// <summary>Slots assigned after one of these versions may still be served by their previous owner, until the time given with it.</summary>
+    /// <summary>Pairs of a slot map version and a deadline. Slots assigned after such a version may still be served by their previous owner until the deadline.</summary>
     private readonly Queue<(long Version, long Until)> _known = new();
     private int _index = -1;
 
-    /// <summary>The newest known map; null if there is none.</summary>
+    /// <summary>The newest known slot map; null if there is none.</summary>
     public SlotMap? Map { get; private set; }
 
-    /// <summary>Takes a newer map.</summary>
+    /// <summary>Adopts a slot map if it is newer than the known map.</summary>
     public void Learn(SlotMap map, long now)
     {
         if (map.Version <= (Map?.Version ?? 0))

@@ -3,13 +3,13 @@ using System.Globalization;
 namespace AkkaKv.Slots;
 
 /// <summary>Consecutive slots that were assigned to their shard in the same map version.</summary>
-/// <param name="Range">The slots.</param>
-/// <param name="Since">The map version that assigned them; 1 means that they never had another owner.</param>
-/// <param name="IsHandedOver">Whether the previous shard handed them over itself, with all their keys; see <see cref="SlotMove"/>.</param>
+/// <param name="Range">The consecutive slots of the span.</param>
+/// <param name="Since">The slot map version that assigned the slots to their shard; 1 means that they never had another owner.</param>
+/// <param name="IsHandedOver">Whether the slots' previous shard handed them over itself, with all their keys; see <see cref="SlotMove"/>.</param>
 public readonly record struct SlotSpan(SlotRange Range, long Since, bool IsHandedOver = false)
 {
-    /// <summary>Reads what <see cref="ToString"/> wrote.</summary>
-    /// <exception cref="FormatException">The text is not a span.</exception>
+    /// <summary>Parses a slot span from the text that <see cref="ToString"/> wrote.</summary>
+    /// <exception cref="FormatException">The text is not a slot span.</exception>
     public static SlotSpan Parse(string text)
     {
         var parts = text.TrimEnd('!').Split('@', 2);

@@ -18,11 +18,11 @@ internal sealed class AccessControl
     private readonly Action<AclUser>? _defaultChanged;
     private readonly NeededPermissions _needed = new();
 
-    // Sorted by bytes, as Redis lists them.
+    // The ACL users, sorted by the bytes of their names, as Redis lists them.
     private readonly SortedDictionary<string, AclUser> _users = new(StringComparer.Ordinal);
 
-    /// <summary>Starts with only the default user.</summary>
-    /// <param name="table">The commands.</param>
+    /// <summary>Creates the access control with only the default user.</summary>
+    /// <param name="table">The commands that ACL rules can name.</param>
     /// <param name="beginsWithAllChannels">Whether new or reset users may use all channels (acl-pubsub-default); null means no.</param>
     /// <param name="defaultChanged">Called when the rules of the default user have changed.</param>
     public AccessControl(CommandTable table, Func<bool>? beginsWithAllChannels = null, Action<AclUser>? defaultChanged = null)
@@ -35,7 +35,7 @@ internal sealed class AccessControl
     }
 
     /// <summary>The users that the settings of a new engine define.</summary>
-    /// <exception cref="ArgumentException">The rules are invalid; <see cref="AclFile.Check"/> reports the same errors.</exception>
+    /// <exception cref="ArgumentException">The configured ACL rules are invalid; <see cref="AclFile.Check"/> reports the same errors.</exception>
     public static AccessControl Of(ServerSettings settings, CommandTable table)
     {
         AccessControl access = new(table, () => settings.AclAllChannelsByDefault, user => settings.IsOpenToAnybody = user.NeedsNoPassword)
@@ -72,10 +72,10 @@ internal sealed class AccessControl
     /// <summary>The passwords that come from files.</summary>
     public FilePasswords Files { get; } = new();
 
-    /// <summary>All users by name.</summary>
+    /// <summary>All ACL users, sorted by name.</summary>
     public IEnumerable<AclUser> Users => _users.Values;
 
-    /// <summary>The user of a name; null if there is none.</summary>
+    /// <summary>Finds an ACL user by name; null if there is none.</summary>
     public AclUser? Find(string name) => _users.GetValueOrDefault(name);
 
     /// <summary>Creates a user without permissions. Register it with <see cref="Put"/>.</summary>
@@ -117,7 +117,7 @@ internal sealed class AccessControl
     /// <summary>Removes a user; false if there is none. The default user stays.</summary>
     public bool Remove(string name) => name != DefaultName && _users.Remove(name);
 
-    /// <summary>Gives the default user one password, or none with an empty text: requirepass.</summary>
+    /// <summary>Applies requirepass: gives the default user one password, or none if the text is empty.</summary>
     public void SetDefaultPassword(string password)
     {
         UserRules.ApplyAll(Default, ["resetpass", password.Length == 0 ? "nopass" : "#" + AclUser.Hash(Encoding.UTF8.GetBytes(password))], out _);

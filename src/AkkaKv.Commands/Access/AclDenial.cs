@@ -30,18 +30,18 @@ internal enum AclReason
 /// <summary>Where a refused command came from.</summary>
 internal enum AclOrigin
 {
-    /// <summary>Directly from a client.</summary>
+    /// <summary>The denied command came directly from a client.</summary>
     TopLevel,
 
-    /// <summary>A transaction.</summary>
+    /// <summary>The denied command was part of a transaction.</summary>
     Transaction,
 
-    /// <summary>A script.</summary>
+    /// <summary>The denied command was called by a script.</summary>
     Script,
 }
 
 /// <summary>The result of an ACL check.</summary>
-/// <param name="Reason">Why it is refused, or <see cref="AclReason.None"/>.</param>
+/// <param name="Reason">Why the request is denied, or <see cref="AclReason.None"/>.</param>
 /// <param name="Argument">The index of the denied argument, if it is a key, a channel or a database.</param>
 internal readonly record struct AclDenial(AclReason Reason, int Argument)
 {
@@ -50,7 +50,7 @@ internal readonly record struct AclDenial(AclReason Reason, int Argument)
     /// <summary>The error text of Redis 8 or Valkey; null where the text of Redis 7.0 applies.</summary>
     public string? Message { get; init; }
 
-    /// <summary>The error reply for a client.</summary>
+    /// <summary>The error reply for a client whose command the ACL denied.</summary>
     public string Error(CommandRow row) => Reason switch
     {
         _ when Message is not null => "NOPERM " + Message,
@@ -71,7 +71,7 @@ internal readonly record struct AclDenial(AclReason Reason, int Argument)
             _ => "no permission to execute the command or subcommand",
         };
 
-    /// <summary>The error reply for a call from a script.</summary>
+    /// <summary>The error reply for a script's call that the ACL denied.</summary>
     public string ErrorInScript() => Reason switch
     {
         _ when Message is not null => "ERR ACL failure in script: " + Message,

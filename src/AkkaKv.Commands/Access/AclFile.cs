@@ -7,8 +7,8 @@ namespace AkkaKv.Commands.Access;
 public static class AclFile
 {
     /// <summary>Validates the text of an ACL file. Returns Redis's error text, or null if it is valid.</summary>
-    /// <param name="name">The file's name for the message.</param>
-    /// <param name="text">Its text; each character is one byte.</param>
+    /// <param name="name">The ACL file's name, for the error message.</param>
+    /// <param name="text">The ACL file's text; each character is one byte.</param>
     public static string? Check(string name, string text)
     {
         Parse(new AccessControl(CommandTable.Default), name, text, out string errors);
@@ -20,7 +20,7 @@ public static class AclFile
 
     /// <summary>Validates a user's space-separated rules. Returns the error, or null.</summary>
     /// <param name="name">The user's name.</param>
-    /// <param name="rules">The rules.</param>
+    /// <param name="rules">The user's ACL rules, separated by spaces.</param>
     /// <param name="table">The commands that the rules can name.</param>
     public static string? CheckUser(string name, string rules, CommandTable table)
     {
@@ -33,10 +33,10 @@ public static class AclFile
         return UserRules.ApplyAll(user, Words(rules), out _);
     }
 
-    /// <summary>The words of a line.</summary>
+    /// <summary>Splits a line of an ACL file at spaces.</summary>
     internal static string[] Words(string line) => line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>The users in the text of a file; <paramref name="errors"/> is empty if it has no mistakes.</summary>
+    /// <summary>Parses the users of an ACL file; <paramref name="errors"/> is empty if the file is valid.</summary>
     internal static List<AclUser> Parse(AccessControl access, string name, string text, out string errors)
     {
         StringBuilder found = new();
@@ -83,7 +83,7 @@ public static class AclFile
         return users;
     }
 
-    /// <summary>All users as the text of a file.</summary>
+    /// <summary>Formats all users as the text of an ACL file.</summary>
     internal static string Format(AccessControl access) =>
         string.Concat(access.Users.Select(access.Files.ForSaving)
             .Select(user => $"user {user.Name} "

@@ -9,10 +9,10 @@ internal sealed record AclLogEntry(AclReason Reason, AclOrigin Origin, string Ob
     /// <summary>The entry's id, which a repeated denial keeps.</summary>
     public long Id { get; set; }
 
-    /// <summary>When it first happened, Unix milliseconds.</summary>
+    /// <summary>When the denial first occurred, in Unix milliseconds.</summary>
     public long CreatedAtMs { get; set; }
 
-    /// <summary>When it last happened, Unix milliseconds.</summary>
+    /// <summary>When the denial last occurred, in Unix milliseconds.</summary>
     public long AtMs { get; set; }
 
     /// <summary>The client that was last denied, as CLIENT LIST shows it.</summary>
@@ -29,19 +29,19 @@ internal sealed class AclLog
     private readonly long[] _totals = new long[Enum.GetValues<AclReason>().Length];
     private long _nextId;
 
-    /// <summary>The entries, newest first.</summary>
+    /// <summary>The ACL LOG entries, newest first.</summary>
     public IReadOnlyList<AclLogEntry> Entries => _entries;
 
-    /// <summary>How many refusals had this reason since the start. As in Redis, nothing resets it.</summary>
+    /// <summary>The number of ACL denials with the given reason since the server started. As in Redis, the count is never reset.</summary>
     public long TotalOf(AclReason reason) => _totals[(int)reason];
 
     public void Clear() => _entries.Clear();
 
-    /// <summary>Records a denial.</summary>
-    /// <param name="entry">The denial.</param>
+    /// <summary>Records a denial in ACL LOG.</summary>
+    /// <param name="entry">The denial to record.</param>
     /// <param name="client">The denied client, as CLIENT LIST shows it.</param>
-    /// <param name="nowMs">When, Unix milliseconds.</param>
-    /// <param name="maxLength">acllog-max-len.</param>
+    /// <param name="nowMs">The time of the denial, in Unix milliseconds.</param>
+    /// <param name="maxLength">The maximum number of log entries (acllog-max-len).</param>
     public void Add(AclLogEntry entry, string client, long nowMs, long maxLength)
     {
         _totals[(int)entry.Reason]++;

@@ -10,7 +10,7 @@ internal static class AclReplies
     private const long DefaultPasswordBits = 256;
     private const long MaxPasswordBits = 4096;
 
-    /// <summary>ACL USERS.</summary>
+    /// <summary>Replies to ACL USERS with all user names.</summary>
     public static void Names(AccessControl access, ReplyWriter reply)
     {
         AclUser[] users = [.. access.Users];
@@ -21,7 +21,7 @@ internal static class AclReplies
         }
     }
 
-    /// <summary>ACL LIST.</summary>
+    /// <summary>Replies to ACL LIST with the rules of all users.</summary>
     public static void List(AccessControl access, ReplyWriter reply)
     {
         AclUser[] users = [.. access.Users];
@@ -32,7 +32,7 @@ internal static class AclReplies
         }
     }
 
-    /// <summary>ACL GETUSER name: null if there is none.</summary>
+    /// <summary>Replies to ACL GETUSER with the user's rules, or with null if the user does not exist.</summary>
     public static void User(AccessControl access, in Arguments request, ReplyWriter reply)
     {
         if (access.Find(AclText.Of(request[2])) is not { } user)
@@ -67,7 +67,7 @@ internal static class AclReplies
         }
     }
 
-    /// <summary>ACL SETUSER name [rule…]: all rules are applied, or none. The user, or null after an error.</summary>
+    /// <summary>Runs ACL SETUSER, which applies all rules or none. Returns the user, or null after an error.</summary>
     public static AclUser? SetUser(AccessControl access, in Arguments request, ReplyWriter reply, bool keepsPasswords = false)
     {
         string name = AclText.Of(request[2]);
@@ -135,7 +135,7 @@ internal static class AclReplies
         return removed;
     }
 
-    /// <summary>ACL CAT [category].</summary>
+    /// <summary>Replies to ACL CAT with all categories, or with the commands of one category.</summary>
     public static void Categories(AccessControl access, CommandTable table, in Arguments request, ReplyWriter reply)
     {
         if (request.Count > 3)
@@ -255,7 +255,7 @@ internal static class AclReplies
         }
     }
 
-    /// <summary>The answer to a subcommand with too many arguments.</summary>
+    /// <summary>Writes the error for an ACL subcommand with too many arguments.</summary>
     public static void RefuseCount(in Arguments request, ReplyWriter reply) =>
         reply.Error($"ERR unknown subcommand or wrong number of arguments for '{ErrorText.Shown(request[1])}'. Try {ErrorText.Container(request)} HELP.");
 

@@ -3,7 +3,7 @@ namespace AkkaKv.Commands.Access;
 /// <summary>The format in which a user's command rules are written.</summary>
 internal enum AclRuleFormat
 {
-    /// <summary>Computed from the allowed commands, as Redis 7.0 shows them.</summary>
+    /// <summary>The ACL rules are computed from the allowed commands, as Redis 7.0 shows them.</summary>
     Computed,
 
     /// <summary>
@@ -12,6 +12,6 @@ internal enum AclRuleFormat
     /// </summary>
     Portable,
 
-    /// <summary>In the order given, as Redis 8 shows them.</summary>
+    /// <summary>The ACL rules are written in the order given, as Redis 8 shows them.</summary>
     Given,
 }

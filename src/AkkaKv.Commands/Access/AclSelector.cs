@@ -28,7 +28,7 @@ internal sealed class AclSelector
 
     public AllowedCommands Commands { get; }
 
-    /// <summary>The rules that made <see cref="Commands"/>.</summary>
+    /// <summary>The ACL rules, as given, that produced <see cref="Commands"/>.</summary>
     public LiteralCommandRules Given { get; }
 
     /// <summary>The allowed databases, sorted; null: all. The array is replaced, never changed.</summary>
@@ -37,7 +37,7 @@ internal sealed class AclSelector
     /// <summary>Whether all keys may be read and changed; there are no patterns then.</summary>
     public bool AllKeys { get; set; }
 
-    /// <summary>The allowed keys.</summary>
+    /// <summary>The key patterns that the selector allows.</summary>
     public List<KeyPattern> Keys { get; } = [];
 
     /// <summary>Whether all channels may be used; there are no patterns then.</summary>

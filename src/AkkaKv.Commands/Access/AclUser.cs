@@ -21,10 +21,10 @@ internal sealed class AclUser
         TakeRulesOf(other);
     }
 
-    /// <summary>The name; each character is one byte.</summary>
+    /// <summary>The user's name; each character is one byte.</summary>
     public string Name { get; }
 
-    /// <summary>Whether users and selectors begin with all channels (acl-pubsub-default); null: they do not.</summary>
+    /// <summary>Whether new users and selectors may use all channels (acl-pubsub-default); null means no.</summary>
     public Func<bool>? BeginsWithAllChannels { get; }
 
     /// <summary>Whether the user may log in.</summary>
@@ -33,15 +33,13 @@ internal sealed class AclUser
     /// <summary>Whether any password is accepted (nopass).</summary>
     public bool NeedsNoPassword { get; set; }
 
-    /// <summary>
-    /// sanitize-payload: true, skip-sanitize-payload: false, neither: null. Payloads are always checked here; it is kept because Redis shows it.
-    /// </summary>
+    /// <summary>The user's flag: true for sanitize-payload, false for skip-sanitize-payload, null for neither. AkkaKv always checks payloads; the flag is kept only because Redis shows it.</summary>
     public bool? SanitizesPayload { get; set; }
 
     /// <summary>SHA-256 of the passwords, as 64 hexadecimal digits.</summary>
     public List<string> PasswordHashes { get; } = [];
 
-    /// <summary>The rules outside of any parentheses.</summary>
+    /// <summary>The user's root selector: the ACL rules outside of any parentheses.</summary>
     public AclSelector Root { get; private set; }
 
     /// <summary>The additional selectors, written in parentheses.</summary>
@@ -76,7 +74,7 @@ internal sealed class AclUser
         PasswordHashes.AddRange(hashes);
     }
 
-    /// <summary>To be called after rules have changed.</summary>
+    /// <summary>Recomputes <see cref="HasAllPermissions"/>; call it after the user's rules have changed.</summary>
     public void RulesChanged() => HasAllPermissions = Root.AllowsEverything;
 
     /// <summary>Whether the password is valid for this user. The comparison takes constant time.</summary>

@@ -11,11 +11,11 @@ namespace AkkaKv.Commands.Access;
 public static class CertificateLogin
 {
     /// <summary>Logs a data node's client in, before its first request runs.</summary>
-    /// <param name="engine">The node.</param>
-    /// <param name="session">The client.</param>
+    /// <param name="engine">The data node's command engine.</param>
+    /// <param name="session">The session of the client to log in.</param>
     /// <param name="names">The names in the client's verified certificate.</param>
     /// <param name="first">The client's first requests.</param>
-    /// <param name="nowMs">Unix milliseconds.</param>
+    /// <param name="nowMs">The current time in Unix milliseconds.</param>
     public static void Apply(CommandEngine engine, ClientSession session, IReadOnlyList<string> names, RequestBatch first, long nowMs)
     {
         if (names.Count == 0 || (first.Count > 0 && IsFromRouter(first[0])))

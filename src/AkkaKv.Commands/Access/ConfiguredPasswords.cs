@@ -46,7 +46,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     /// <summary>Records the configured passwords, ignoring values saved by CONFIG REWRITE.</summary>
     /// <param name="passwordMark">The fingerprint of <c>requirepass</c>; empty if it is not set.</param>
     /// <param name="masterPasswordMark">The fingerprint of <c>masterauth</c>; empty if it is not set.</param>
-    /// <param name="userLines">The declared users.</param>
+    /// <param name="userLines">The ACL users declared in the configuration, one per line.</param>
     public void Declare(string passwordMark, string masterPasswordMark, string userLines)
     {
         _marks[DefaultUser] = passwordMark;
@@ -81,10 +81,10 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
         engine.Server.ApplySetting(Setting.MasterPassword);
     }
 
-    /// <summary>The name under which a label refers to a user's passwords.</summary>
+    /// <summary>The name under which a password label refers to a user's passwords.</summary>
     internal static string SubjectOf(string user) => $"user:{user}";
 
-    /// <summary>The name under which a label refers to a parameter; null if the parameter is not a password.</summary>
+    /// <summary>The name under which a password label refers to a CONFIG parameter; null if the parameter is not a password.</summary>
     internal static string? SubjectOf(ConfigParameter? parameter) =>
         parameter == Setting.RequirePass ? DefaultUser : parameter == Setting.MasterPassword ? parameter.Name : null;
 

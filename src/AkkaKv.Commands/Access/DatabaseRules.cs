@@ -37,15 +37,15 @@ internal static class DatabaseRules
         return null;
     }
 
-    /// <summary>The rule that allows these databases.</summary>
+    /// <summary>Formats the ACL rule that allows exactly the given databases.</summary>
     public static string Describe(int[] databases) => databases.Length == 0 ? "resetdbs" : Prefix + string.Join(',', databases);
 
-    /// <summary>The argument that names a forbidden database; 0 if the request uses one without naming it; -1 if it may run.</summary>
+    /// <summary>Returns the index of the argument that names a forbidden database; 0 if the request uses a forbidden database without naming it; -1 if the request may run.</summary>
     /// <param name="allowed">The allowed databases, sorted.</param>
     /// <param name="row">The request's command.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="selected">The database that it would run in.</param>
-    /// <param name="count">How many databases there are.</param>
+    /// <param name="request">The request to check.</param>
+    /// <param name="selected">The database that the request would run in.</param>
+    /// <param name="count">The number of databases on the server.</param>
     public static int FindForbidden(int[] allowed, CommandRow row, in Arguments request, int selected, int count)
     {
         switch (row.FullName)
@@ -73,7 +73,7 @@ internal static class DatabaseRules
         return UsesSelected(row) && Array.BinarySearch(allowed, selected) < 0 ? 0 : -1;
     }
 
-    /// <summary>Reads the number of a database that exists.</summary>
+    /// <summary>Parses a database number; false unless that database exists.</summary>
     public static bool TryRead(ReadOnlySpan<byte> word, int count, out int database)
     {
         bool exists = DecimalNumber.TryParse(word, out long number) && number >= 0 && number < count;

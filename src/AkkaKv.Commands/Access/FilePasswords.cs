@@ -29,7 +29,7 @@ internal sealed class FilePasswords
     /// its passwords are ignored.
     /// </summary>
     /// <param name="changed">The user with the rules applied.</param>
-    /// <param name="rules">The rules.</param>
+    /// <param name="rules">The rules given to ACL SETUSER.</param>
     public bool Forbids(AclUser changed, List<string> rules) =>
         _hashes.TryGetValue(changed.Name, out string[]? hashes)
         && !changed.PasswordHashes.ToHashSet().SetEquals(hashes)

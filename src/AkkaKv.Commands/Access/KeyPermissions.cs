@@ -7,13 +7,13 @@ internal enum KeyPermissions
     /// <summary>No access, except to check whether the key exists.</summary>
     None = 0,
 
-    /// <summary>The value may be read.</summary>
+    /// <summary>The user may read the key's value.</summary>
     Read = 1,
 
     /// <summary>The key may be modified.</summary>
     Write = 2,
 
-    /// <summary>Read and write access.</summary>
+    /// <summary>The user may read and modify the key.</summary>
     All = Read | Write,
 }
 

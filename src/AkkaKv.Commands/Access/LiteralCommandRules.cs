@@ -10,7 +10,7 @@ internal sealed class LiteralCommandRules
 {
     private readonly List<string> _rules = [];
 
-    /// <summary>The rules, in lower case.</summary>
+    /// <summary>The ACL command rules in the order given, in lower case.</summary>
     public IReadOnlyList<string> All => _rules;
 
     /// <summary>Whether any rule names a command or category of a module or of <see cref="UnimplementedCommands"/>.</summary>
@@ -29,9 +29,9 @@ internal sealed class LiteralCommandRules
         NamesNonCoreCommands = false;
     }
 
-    /// <summary>Adds a valid rule, with its sign.</summary>
-    /// <param name="rule">The rule.</param>
-    /// <param name="isBeyondCore">Whether it names something of a module, or something that has no <see cref="CommandRow"/> or category here.</param>
+    /// <summary>Adds a valid ACL command rule.</summary>
+    /// <param name="rule">The ACL rule, with its leading + or -.</param>
+    /// <param name="isBeyondCore">Whether the rule names a module's command or category, or one that AkkaKv does not implement.</param>
     public void Add(string rule, bool isBeyondCore)
     {
         // Each character is a byte, so only ASCII has a case.

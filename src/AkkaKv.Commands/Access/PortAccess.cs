@@ -18,11 +18,11 @@ public sealed class PortAccess
     private readonly ServerSettings _settings;
     private readonly IRandomSource _random;
 
-    /// <summary>Creates the declared users.</summary>
+    /// <summary>Creates the port's access control with the declared users.</summary>
     /// <param name="table">The commands of the port, which rules can name.</param>
     /// <param name="password">The default user's password; empty for none.</param>
     /// <param name="userLines">Further users, lines of "user NAME rules"; each character is one byte.</param>
-    /// <param name="random">For ACL GENPASS.</param>
+    /// <param name="random">The source of random bytes for ACL GENPASS.</param>
     /// <exception cref="ArgumentException">A rule is invalid; <see cref="AclFile.CheckUser"/> reports the same error.</exception>
     public PortAccess(CommandTable table, string password, string userLines, IRandomSource random)
     {
@@ -32,7 +32,7 @@ public sealed class PortAccess
         _access = AccessControl.Of(_settings, table);
     }
 
-    /// <summary>The version that HELLO reports after a login. The replies of ACL keep the forms of 7.0 at such a port.</summary>
+    /// <summary>The Redis version that HELLO reports after a login. ACL replies on this port keep the format of Redis 7.0 regardless.</summary>
     public RedisVersion RedisVersion { get; init; }
 
     /// <summary>The zone that HELLO reports; empty: none.</summary>
@@ -41,7 +41,7 @@ public sealed class PortAccess
     /// <summary>Whether the default user needs no password, in which case AUTH with only a password is an error.</summary>
     public bool NeedsNoPassword => _access.Default.NeedsNoPassword;
 
-    /// <summary>Whether there is a user of that name.</summary>
+    /// <summary>Whether an ACL user with the given name exists.</summary>
     public bool Has(string user) => _access.Find(AclText.Of(Encoding.UTF8.GetBytes(user))) is not null;
 
     /// <summary>Applies the contents of a user's password file. Connections stay logged in.</summary>
@@ -52,9 +52,9 @@ public sealed class PortAccess
 
     /// <summary>Logs the connection in. Returns false, and adds an ACL LOG entry, if the name or password is rejected.</summary>
     /// <param name="login">The connection's login state.</param>
-    /// <param name="command">AUTH or HELLO, as it was written.</param>
+    /// <param name="command">The login command, AUTH or HELLO, as the client spelled it.</param>
     /// <param name="user">The user's name.</param>
-    /// <param name="password">The password.</param>
+    /// <param name="password">The password that the client sent.</param>
     /// <param name="client">The client as CLIENT LIST shows it.</param>
     /// <param name="nowMs">The time in milliseconds, on the same clock as for <see cref="Execute"/>.</param>
     public bool TryLogIn(PortLogin login, string command, string user, string password, string client, long nowMs)

@@ -10,7 +10,7 @@ public sealed class PortLogin
     /// <summary>Whether the connection may send commands other than AUTH and HELLO.</summary>
     public bool IsAuthenticated { get; private set; }
 
-    /// <summary>The user's name.</summary>
+    /// <summary>The name of the user that the connection is logged in as.</summary>
     public string Name => Encoding.UTF8.GetString(AclText.Bytes(User.Name));
 
     internal AclUser User { get; private set; }

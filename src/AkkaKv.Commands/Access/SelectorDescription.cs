@@ -11,7 +11,7 @@ internal static class SelectorDescription
 {
     private static readonly Version FirstLater = new(7, 1);
 
-    /// <summary>All rules.</summary>
+    /// <summary>Formats all ACL rules of a selector.</summary>
     public static string Of(AclSelector selector, AclRuleFormat form)
     {
         string keys = selector.AllKeys ? "~*" : Keys(selector);
@@ -20,16 +20,13 @@ internal static class SelectorDescription
         return (keys.Length == 0 ? "" : keys + " ") + channels + " " + databases + Commands(selector, form);
     }
 
-    /// <summary>The key patterns.</summary>
+    /// <summary>Formats a selector's key patterns as ACL rules.</summary>
     public static string Keys(AclSelector selector) => selector.AllKeys ? "~*" : string.Join(' ', selector.Keys.Select(keys => keys.Rule));
 
-    /// <summary>The channel patterns.</summary>
+    /// <summary>Formats a selector's channel patterns as ACL rules.</summary>
     public static string Channels(AclSelector selector) => selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel));
 
-    /// <summary>
-    /// The command rules. Rules for unimplemented commands cannot be computed, and their order matters to a server that has those commands, so they stay as
-    /// given. So do rules for modules: Redis 7.0 has no categories for them.
-    /// </summary>
+    /// <summary>Formats a selector's command rules. Rules for unimplemented commands cannot be computed, and their order matters to a server that has those commands, so they stay as given. So do rules for modules: Redis 7.0 has no categories for them.</summary>
     public static string Commands(AclSelector selector, AclRuleFormat form)
     {
         if (form != AclRuleFormat.Given && !selector.Given.NamesNonCoreCommands)

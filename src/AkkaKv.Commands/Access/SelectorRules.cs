@@ -18,7 +18,7 @@ internal static class SelectorRules
         "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have any effect. "
             + "Try 'resetchannels' to start with an empty list of channels";
 
-    /// <summary>Applies one rule.</summary>
+    /// <summary>Applies one ACL rule to a selector. Returns the error text, or null.</summary>
     public static string? Apply(AclSelector selector, string rule)
     {
         switch (rule.ToLowerInvariant())

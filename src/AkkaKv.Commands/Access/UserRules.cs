@@ -9,9 +9,9 @@ internal static class UserRules
     /// <summary>
     /// Applies rules in order. Returns null, or the error for the first invalid rule. An error leaves the user partly changed, so pass a copy.
     /// </summary>
-    /// <param name="user">The user.</param>
-    /// <param name="words">The rules; a selector in parentheses may be several words.</param>
-    /// <param name="invalid">The invalid rule.</param>
+    /// <param name="user">The user to apply the rules to.</param>
+    /// <param name="words">The ACL rules; a selector in parentheses may be several words.</param>
+    /// <param name="invalid">Receives the first invalid ACL rule.</param>
     public static string? ApplyAll(AclUser user, IEnumerable<string> words, out string invalid)
     {
         invalid = "";

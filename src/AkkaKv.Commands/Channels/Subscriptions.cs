@@ -14,13 +14,13 @@ public sealed class Subscriptions
     /// <summary>The memory used by the subscriptions.</summary>
     internal long Bytes { get; set; }
 
-    /// <summary>The number of channels.</summary>
+    /// <summary>The number of channels that the session subscribes to.</summary>
     public int ChannelCount => Channels.Count;
 
-    /// <summary>The number of patterns.</summary>
+    /// <summary>The number of patterns that the session subscribes to.</summary>
     public int PatternCount => Patterns.Count;
 
-    /// <summary>The number of shard channels.</summary>
+    /// <summary>The number of shard channels that the session subscribes to.</summary>
     public int ShardChannelCount => ShardChannels.Count;
 
     /// <summary>The total number of subscriptions.</summary>

@@ -14,11 +14,11 @@ namespace AkkaKv.Commands.Cluster;
 /// <see cref="Slot"/> on. While the slot map is unchanged, every shard that owns a slot from <see cref="Base"/> up to <see cref="Slot"/> is therefore done too.
 /// After a map change only the first rule holds, and some keys are returned twice.
 /// </remarks>
-/// <param name="Slot">The first slot that is not done.</param>
+/// <param name="Slot">The first slot that the scan has not finished.</param>
 /// <param name="MapVersion">The slot map version under which the passes since <paramref name="Base"/> began; 0 if none has begun.</param>
-/// <param name="Base">The slot at which the first of those passes began.</param>
+/// <param name="Base">The slot at which the scan's first pass under <paramref name="MapVersion"/> began.</param>
 /// <param name="Table">Identifies the hash table in which <paramref name="Position"/> is valid.</param>
-/// <param name="Position">The table's own cursor.</param>
+/// <param name="Position">The scan cursor within the shard's hash table.</param>
 internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int Base = 0, uint Table = 0, ulong Position = 0)
 {
     private const int LengthMax = 128;
@@ -64,7 +64,7 @@ internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int
         return new ClusterCursor(Slot, map.Version, MapVersion == map.Version ? Base : Slot, table);
     }
 
-    /// <summary>The cursor after the end of a pass; null: all slots are done.</summary>
+    /// <summary>The cursor after a pass over one shard has ended; null if all slots have been scanned.</summary>
     public ClusterCursor? AfterPass(SlotMap map)
     {
         bool isSameMap = MapVersion == map.Version;

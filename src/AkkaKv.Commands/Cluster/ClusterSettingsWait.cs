@@ -15,20 +15,13 @@ namespace AkkaKv.Commands.Cluster;
 /// </remarks>
 public sealed class ClusterSettingsWait : ISessionHost
 {
-    /// <summary>
-    /// Masters of earlier releases do not answer the request. They send the settings at the start of the replication stream or of a slot import, which takes
-    /// far less than this.
-    /// </summary>
+    /// <summary>How long to wait for the cluster's settings in the stream from a master of an earlier release, which does not answer a request for them. It sends them at the start of the replication stream or of a slot import, which takes far less time.</summary>
     private const long StreamMs = 3_000;
 
-    /// <summary>
-    /// How long a master that did not wait keeps requesting the settings. It may have replaced a lost shard, or lost the settings in a restart.
-    /// </summary>
+    /// <summary>How long a master that started without waiting keeps requesting the cluster's settings. It may have replaced a lost shard, or lost the settings in a restart.</summary>
     private const long AskOnMs = 5_000;
 
-    /// <summary>
-    /// How long it keeps requesting them if other shards own slots. A killed node reaches those shards only after it rejoins the cluster, which can be slow.
-    /// </summary>
+    /// <summary>How long a master keeps requesting the cluster's settings if other shards own slots. A killed node reaches those shards only after it rejoins the cluster, which can be slow.</summary>
     private const long AskOthersMs = 300_000;
 
     private bool _isReceived;
@@ -36,13 +29,13 @@ public sealed class ClusterSettingsWait : ISessionHost
     private long? _streamsSince;
     private long? _overSince;
 
-    /// <summary>Whether clients are still refused.</summary>
+    /// <summary>Whether the node still refuses clients because it lacks the cluster's users and settings.</summary>
     public bool IsOn { get; private set; } = true;
 
     /// <inheritdoc/>
     ConnectionBuffers ISessionHost.Buffers => default;
 
-    /// <summary>The error for clients during the wait. They treat it like LOADING at any start.</summary>
+    /// <summary>The error for clients while the node waits for the cluster's settings. Clients treat it like LOADING at any start.</summary>
     internal static ReadOnlySpan<byte> Error => "LOADING This node does not have the users and settings of its cluster yet"u8;
 
     /// <summary>Whether this node's users and settings are authoritative: routers send their changes to it.</summary>
@@ -50,7 +43,7 @@ public sealed class ClusterSettingsWait : ISessionHost
         !engine.Replication.IsReplica && engine.Server.Loading is null && engine.Cluster is { View.Map: { } map } cluster
             && map.RangesOf(cluster.ShardName).Count > 0;
 
-    /// <summary>Call several times a second. Returns whether the settings should still be requested.</summary>
+    /// <summary>Advances the wait; call it several times a second. Returns whether the cluster's settings should still be requested.</summary>
     public bool Poll(CommandEngine engine, long now)
     {
         _wasOpen ??= engine.Access.Default.IsOpen;
@@ -98,7 +91,7 @@ public sealed class ClusterSettingsWait : ISessionHost
         End(engine);
     }
 
-    /// <summary>Whether a command must be refused during the wait. Commands that nodes, sentinels and redis-cli need to set up a cluster are served.</summary>
+    /// <summary>Whether a command must be refused while the node waits for the cluster's settings. Commands that nodes, sentinels and redis-cli need to set up a cluster are served.</summary>
     internal bool Refuses(CommandEngine engine, ClientSession session, CommandRow row, CommandFlags flags)
     {
         // A replica refuses a router with READONLY, which makes the router ask the master instead.
@@ -115,12 +108,12 @@ public sealed class ClusterSettingsWait : ISessionHost
 
     void ISessionHost.OutputReady()
     {
-        // The replies are dropped when all requests have run.
+        // Does nothing: the internal session's replies are dropped when all its requests have run.
     }
 
     void ISessionHost.Close(string reason)
     {
-        // There is no connection.
+        // Does nothing, because the internal session has no connection.
     }
 
     /// <summary>Ends the wait. If the cluster turns out to require a password, closes the connections that were admitted without one.</summary>

@@ -4,7 +4,7 @@ namespace AkkaKv.Commands.Cluster;
 
 /// <summary>A data node's view of its sharded cluster. The host updates it atomically between commands, so a client never sees a partial change.</summary>
 /// <param name="shardName">The shard that this node belongs to.</param>
-/// <param name="self">This node, as others reach it.</param>
+/// <param name="self">This node, with the address at which other nodes reach it.</param>
 /// <param name="leaseMaxMs">The maximum duration of a master's lease.</param>
 public sealed class ClusterState(string shardName, ShardNode self, long leaseMaxMs = 0)
 {
@@ -16,7 +16,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>Whether the sentinels assign this node to a shard. <see cref="ShardName"/> is empty until they do.</summary>
     public bool IsAssignedBySentinels { get; init; }
 
-    /// <summary>This node, as others reach it.</summary>
+    /// <summary>This node, with the address at which other nodes reach it.</summary>
     public ShardNode Self => Bootstrap?.Own.Node ?? self;
 
     /// <summary>The state of a manual cluster bootstrap, during which no node has data; null if none is in progress.</summary>
@@ -46,7 +46,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>Whether every slot belongs to this node's shard.</summary>
     internal bool OwnsAll { get; private set; }
 
-    /// <summary>The map by which <see cref="Owns"/> answers; null: none is known.</summary>
+    /// <summary>The newest known slot map, which <see cref="Owns"/> uses; null if no map is known.</summary>
     internal SlotMap? NewestMap => _rights.Map;
 
     /// <summary>Whether this node knows the cluster, and its shard owns a slot.</summary>
@@ -86,8 +86,8 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     }
 
     /// <summary>Replaces the cluster view.</summary>
-    /// <param name="view">The new view.</param>
-    /// <param name="nowMs">Monotonic milliseconds.</param>
+    /// <param name="view">The new cluster view.</param>
+    /// <param name="nowMs">The current monotonic time in milliseconds.</param>
     public void Learn(ClusterView view, long nowMs = 0)
     {
         View = view;

@@ -13,13 +13,13 @@ internal sealed class ForeignKeyRemovalProofs
 
     private enum Origin : byte
     {
-        /// <summary>The keys may be the only copy.</summary>
+        /// <summary>The slot's local keys are of unknown origin and may be the only copy.</summary>
         Unknown,
 
-        /// <summary>The keys were copied from or to another shard, and may be part of an import that can still complete.</summary>
+        /// <summary>The slot's keys were copied from or to another shard, and may be part of an import that can still complete.</summary>
         Copied,
 
-        /// <summary>The owner has the keys, and no move needs the local ones.</summary>
+        /// <summary>The slot's owner has the keys, and no move needs the local copies.</summary>
         Obsolete,
     }
 
@@ -30,9 +30,9 @@ internal sealed class ForeignKeyRemovalProofs
     public bool MayBeOnlyCopy(int slot) => _origins[slot] == Origin.Unknown;
 
     /// <summary>Updates the proofs for a new slot map. A map whose version is not newer invalidates all proofs.</summary>
-    /// <param name="shard">This node's shard.</param>
+    /// <param name="shard">The name of this node's shard.</param>
     /// <param name="before">The last map that this process knew; null: none.</param>
-    /// <param name="after">The new map.</param>
+    /// <param name="after">The new slot map.</param>
     /// <param name="isEmpty">Whether this node has no key of a slot.</param>
     public void Learn(string shard, SlotMap? before, SlotMap after, Func<int, bool> isEmpty)
     {
@@ -83,7 +83,7 @@ internal sealed class ForeignKeyRemovalProofs
         }
     }
 
-    /// <summary>An import begins into these slots, which are empty.</summary>
+    /// <summary>Records that an import begins into the move's slots, which are empty.</summary>
     public void BeginImport(SlotMove move)
     {
         foreach (int slot in SlotsOf(move))
@@ -92,9 +92,9 @@ internal sealed class ForeignKeyRemovalProofs
         }
     }
 
-    /// <summary>Drops all proofs, because the data set was replaced by one of unknown origin.</summary>
+    /// <summary>Drops all proofs that foreign keys may be deleted, because a data set of unknown origin has been loaded.</summary>
     public void Forget() => Array.Clear(_origins);
 
-    /// <summary>The slots of a move, one by one.</summary>
+    /// <summary>Enumerates the slot numbers of a move.</summary>
     public static IEnumerable<int> SlotsOf(SlotMove move) => move.Slots.SelectMany(range => Enumerable.Range(range.First, range.Count));
 }

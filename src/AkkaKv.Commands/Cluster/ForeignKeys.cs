@@ -34,13 +34,13 @@ internal sealed class ForeignKeys(CommandEngine engine)
             .Where(slot => !cluster.Owns(slot) && !Proofs.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)
         : [];
 
-    /// <summary>False on most masters, which can then skip counting foreign keys. A replica can receive them at any time.</summary>
+    /// <summary>Whether the node may hold keys of other shards' slots. False on most masters, which can then skip counting them; a replica can receive them at any time.</summary>
     private bool MayHaveAny => _hasAny || _needsRecheck || engine.Replication.IsReplica;
 
-    /// <summary>Schedules a recheck after a change to the slot map, the role, the removal proofs or the data set.</summary>
+    /// <summary>Schedules a recheck for foreign keys after a change to the slot map, the role, the removal proofs or the data set.</summary>
     public void RequestRecheck() => _needsRecheck = true;
 
-    /// <summary>The keys of these slots are to be removed.</summary>
+    /// <summary>Schedules the removal of the keys of the given slots.</summary>
     public void Discard(IEnumerable<int> slots)
     {
         Proofs.Allow(slots);
@@ -59,10 +59,10 @@ internal sealed class ForeignKeys(CommandEngine engine)
         }
     }
 
-    /// <summary>Whether a key is hidden from clients.</summary>
+    /// <summary>Whether a key is hidden from clients because another shard owns its slot.</summary>
     public bool Hides(ReadOnlySpan<byte> key) => MayHaveAny && engine.Cluster is { View.Map: not null } cluster && !cluster.Owns(KeySlot.Of(key));
 
-    /// <summary>The number of hidden keys in a database.</summary>
+    /// <summary>The number of keys in a database that are hidden because other shards own their slots.</summary>
     public long CountIn(Database database)
     {
         if (!MayHaveAny || database.Count == 0 || engine.Cluster is not { View.Map: not null } cluster)
@@ -79,10 +79,10 @@ internal sealed class ForeignKeys(CommandEngine engine)
         return count;
     }
 
-    /// <summary>The number of hidden keys in all databases.</summary>
+    /// <summary>The number of keys in all databases that are hidden because other shards own their slots.</summary>
     public long CountAll() => Enumerable.Range(0, engine.Store.DatabaseCount).Sum(index => CountIn(engine.Store[index]));
 
-    /// <summary>The number of stray keys.</summary>
+    /// <summary>The number of foreign keys that no import needs and that their slot's owner may lack.</summary>
     public long CountStray() => CountAll() == 0 ? 0 : StraySlots.Sum(CountOf);
 
     /// <summary>How many keys of a slot there are in all databases.</summary>
@@ -199,7 +199,7 @@ internal sealed class ForeignKeys(CommandEngine engine)
             engine.KeyChanges.KeyChanged(by: null, database, key);
         }
 
-        // Otherwise no snapshot is due, and the next start would load the keys again.
+        // Count the removals as changes; otherwise no snapshot is due, and the next start would load the keys again.
         propagation.Changes += _found.Count;
         propagation.Flush();
         _found.Clear();

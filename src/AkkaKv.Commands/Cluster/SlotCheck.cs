@@ -14,7 +14,7 @@ namespace AkkaKv.Commands.Cluster;
 /// Checks that this node serves a request's keys, in the order of Redis's getNodeByQuery: unassigned slot, keys in different slots, slot of another shard. For
 /// EXEC, all keys of the transaction are checked together.
 /// </summary>
-/// <param name="engine">The engine.</param>
+/// <param name="engine">The node's command engine.</param>
 internal sealed class SlotCheck(CommandEngine engine)
 {
     /// <summary>Commands that may use undeclared keys. Even a read-only script counts: the slot's next master may already have accepted writes.</summary>
@@ -22,7 +22,7 @@ internal sealed class SlotCheck(CommandEngine engine)
 
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
-    /// <summary>The request has keys of different slots.</summary>
+    /// <summary>The error for a request whose keys are in different slots.</summary>
     public static ReadOnlySpan<byte> CrossSlot => "CROSSSLOT Keys in request don't hash to the same slot"u8;
 
     private static ReadOnlySpan<byte> Down => "CLUSTERDOWN The cluster is down"u8;
@@ -135,12 +135,12 @@ internal sealed class SlotCheck(CommandEngine engine)
     }
 
     /// <summary>The error for a script's access to a key; empty if the access is allowed.</summary>
-    /// <param name="cluster">The cluster.</param>
+    /// <param name="cluster">The node's view of the cluster.</param>
     /// <param name="caller">The client that runs the script.</param>
     /// <param name="flags">The flags that the script declares.</param>
     /// <param name="slot">The slot of the script's declared or previously used keys; updated to this request's slot.</param>
     /// <param name="row">The command that the script calls.</param>
-    /// <param name="request">The request.</param>
+    /// <param name="request">The arguments of the script's call.</param>
     public ReadOnlySpan<byte> CheckScriptCall(ClusterState cluster, ClientSession caller, ScriptFlags flags, ref int slot, CommandRow row, in Arguments request)
     {
         if (row.Keys.Count == 0)
@@ -176,7 +176,7 @@ internal sealed class SlotCheck(CommandEngine engine)
         return default;
     }
 
-    /// <summary>The slot of a request's keys; -1: it has none.</summary>
+    /// <summary>The slot of a request's keys; -1 if the request has no keys.</summary>
     public int SlotOf(ClusterState cluster, CommandRow row, in Arguments request)
     {
         var slots = new RequestSlots(cluster, allowsDifferent: true);
@@ -276,14 +276,14 @@ internal sealed class SlotCheck(CommandEngine engine)
         /// <summary>The slot of the first key; -1: there is no key.</summary>
         public int First = -1;
 
-        /// <summary>A slot of another shard; -1: there is none.</summary>
+        /// <summary>A slot of the request that another shard owns; -1 if there is none.</summary>
         public int Foreign = -1;
 
         public bool AreDifferent;
 
         public bool HasUnassigned;
 
-        /// <summary>One of the slots is being handed over to or from another shard.</summary>
+        /// <summary>Whether one of the request's slots is being handed over to or from another shard.</summary>
         public bool IsHeld;
 
         public void Add(ReadOnlySpan<byte> key)

@@ -4,19 +4,19 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Cluster;
 
 /// <summary>One attempt to import the slots of a move. Only the source's connection sees their keys before the slots belong to this shard.</summary>
-/// <param name="move">The move.</param>
-/// <param name="session">The connection of the source.</param>
+/// <param name="move">The slot move being imported.</param>
+/// <param name="session">The connection from the move's source master.</param>
 internal sealed class SlotImport(SlotMove move, ClientSession session)
 {
     public SlotMove Move { get; } = move;
 
-    /// <summary>The id of the source's connection; later connections have larger ones.</summary>
+    /// <summary>The id of the connection from the move's source master; later connections have larger ids.</summary>
     public long SessionId { get; } = session.Id;
 
-    /// <summary>The source's connection; null once it has closed.</summary>
+    /// <summary>The connection from the move's source master; null once it has closed.</summary>
     public ClientSession? Session { get; set; } = session;
 
-    /// <summary>Whether all keys have arrived. From then on this shard may become the owner at any moment.</summary>
+    /// <summary>Whether all keys of the import have arrived. From then on this shard may become the slots' owner at any moment.</summary>
     public bool IsComplete { get; set; }
 
     /// <summary>Whether another client has removed keys that were already imported.</summary>

@@ -11,7 +11,7 @@ internal sealed class SlotImports(CommandEngine engine)
 
     private long _lastIdOfFormerRole;
 
-    /// <summary>The node has become a master or a replica.</summary>
+    /// <summary>Records a change between master and replica, after which older connections may not begin an import.</summary>
     public void RoleChanged() => _lastIdOfFormerRole = engine.Sessions.LastId;
 
     /// <summary>Starts an import on this connection. Returns an error if it cannot start yet, or null.</summary>
@@ -127,7 +127,7 @@ internal sealed class SlotImports(CommandEngine engine)
         }
     }
 
-    /// <summary>Ends the import, if there is one, and leaves its keys alone.</summary>
+    /// <summary>Ends the current slot import, if any, and keeps the imported keys.</summary>
     public void End()
     {
         if (engine.Cluster?.Import is not { } import)

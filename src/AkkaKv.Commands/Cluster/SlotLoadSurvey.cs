@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Cluster;
 /// Measures the memory and command count of each slot when a master is asked to shed load; counting all the time would slow every command. It scans all keys
 /// between requests, because a sample would miss the few large keys that matter most.
 /// </summary>
-/// <param name="store">The keys.</param>
+/// <param name="store">The store whose keys are measured.</param>
 internal sealed class SlotLoadSurvey(Store store)
 {
     private const int ScansPerRound = 128;
@@ -24,7 +24,7 @@ internal sealed class SlotLoadSurvey(Store store)
     /// <summary>Whether all keys have been measured.</summary>
     public bool IsComplete => _database == store.DatabaseCount;
 
-    /// <summary>Measures a few more keys; false if none were left.</summary>
+    /// <summary>Measures the memory of a few more keys; false if no keys were left.</summary>
     public bool MeasureSome()
     {
         long[] bytes = Bytes;

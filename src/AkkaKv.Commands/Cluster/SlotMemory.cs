@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Cluster;
 /// </summary>
 internal sealed class SlotMemory(CommandEngine engine)
 {
-    /// <summary>This many keys are measured in about a millisecond.</summary>
+    /// <summary>The most keys whose memory is measured without making the client wait; they take about a millisecond.</summary>
     private const long KeysAtOnceMax = 10_000;
 
     private const long ResultKeptMs = 1_000;
@@ -40,7 +40,7 @@ internal sealed class SlotMemory(CommandEngine engine)
         return survey.Bytes;
     }
 
-    /// <summary>Measures a few more keys; false if there was nothing to do.</summary>
+    /// <summary>Measures the memory of a few more keys; false if there was nothing to do.</summary>
     public bool MeasureSome(long nowMs)
     {
         if (_survey is not { } survey)

@@ -9,9 +9,7 @@ namespace AkkaKv.Commands.Cluster;
 /// Marks the writes in the replication stream that only copy or remove keys for a slot move, so that replicas publish no keyspace events for them. A replica
 /// cannot infer this from its slot map, which is not part of the stream and may be ahead of it or behind.
 /// </summary>
-/// <remarks>
-/// A mark applies to the next write or transaction. It is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier releases ignore.
-/// </remarks>
+/// <remarks>A slot-move mark applies to the next write or transaction. It is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier releases ignore.</remarks>
 internal sealed class SlotMoveMarks(CommandEngine engine)
 {
     private static readonly OwnedArguments Mark = new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), "slot-move"u8.ToArray());
@@ -44,7 +42,7 @@ internal sealed class SlotMoveMarks(CommandEngine engine)
         return true;
     }
 
-    /// <summary>Clears the mark once its write has been executed.</summary>
+    /// <summary>Clears the slot-move mark once the marked write has been executed.</summary>
     public void Executed(ClientSession session, CommandRow row)
     {
         if (_markedBy == session && (row.Has(CommandFlags.Write) || row == engine.ExecRow))
@@ -53,7 +51,7 @@ internal sealed class SlotMoveMarks(CommandEngine engine)
         }
     }
 
-    /// <summary>Clears the mark when its connection closes. The next connection may carry another master's writes.</summary>
+    /// <summary>Clears the slot-move mark when the connection that sent it closes. The next connection may carry another master's writes.</summary>
     public void Disconnected(ClientSession session)
     {
         if (_markedBy == session)

@@ -4,13 +4,13 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Cluster;
 
 /// <summary>Adds up the memory of the keys of a move, a few keys at a time, so that requests are served in between.</summary>
-/// <param name="store">The keys.</param>
-/// <param name="move">The move.</param>
+/// <param name="store">The store whose keys are measured.</param>
+/// <param name="move">The slot move to measure.</param>
 public sealed class SlotMoveSizer(Store store, SlotMove move)
 {
     private readonly SlotLoadSurvey _survey = new(store);
 
-    /// <summary>Measures a few more keys. Returns the total bytes when done, otherwise null.</summary>
+    /// <summary>Measures the memory of a few more keys. Returns the move's total bytes when done, otherwise null.</summary>
     public long? Continue()
     {
         _survey.MeasureSome();

@@ -26,7 +26,7 @@ public sealed class SlotMoveStream
     private int _database;
     private bool _areFunctionsChanged;
 
-    /// <summary>Starts filtering. The next propagated command must be preceded by SELECT.</summary>
+    /// <summary>Starts filtering the replication stream for a slot move. The next propagated command must be preceded by SELECT.</summary>
     public SlotMoveStream(CommandEngine engine, SlotMove move)
     {
         (_engine, _move) = (engine, move);
@@ -40,7 +40,7 @@ public sealed class SlotMoveStream
         Partly,
     }
 
-    /// <summary>The commands for the target that have not been sent yet.</summary>
+    /// <summary>The commands for the move's target that have not been sent yet.</summary>
     public OutputBuffer Output { get; } = new();
 
     /// <summary>How many commands were written to <see cref="Output"/>.</summary>
@@ -96,7 +96,7 @@ public sealed class SlotMoveStream
             KeyOverlap concern = Follow(_batch[i]);
             if (concern != KeyOverlap.None && isPartly)
             {
-                // The values sent already include the last command's effect, so none of these commands may be applied on top.
+                // The values that are sent already include the last command's effect, so no command of the batch may be applied on top.
                 SendValues(_batch[i]);
             }
             else if (concern != KeyOverlap.None)

@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Cluster;
 /// Notifies clients that opted in (CLIENT MAINT_NOTIFICATIONS ON) when this node's slots begin to move, which may delay requests, and where the slots end up.
 /// Clients then need not learn it from errors. go-redis, redis-py and node-redis opt in by default.
 /// </summary>
-/// <param name="settings">Determine which form of a node's address is reported to clients.</param>
+/// <param name="settings">The settings, which determine the form of a node's address that is reported to clients.</param>
 public sealed class SlotNotices(ServerSettings settings)
 {
     /// <summary>The first sequence number of failover notices. Slot moves use lower numbers.</summary>
@@ -32,7 +32,7 @@ public sealed class SlotNotices(ServerSettings settings)
     /// <summary>The move whose start was reported to clients.</summary>
     private SlotMove? _announced;
 
-    /// <summary>Turns notices on or off for a client.</summary>
+    /// <summary>Turns slot move notices on or off for a client.</summary>
     internal void Set(ClientSession session, bool wants)
     {
         if (wants)
@@ -64,7 +64,7 @@ public sealed class SlotNotices(ServerSettings settings)
         }
     }
 
-    /// <summary>Sends delayed notices. Called several times a second.</summary>
+    /// <summary>Sends the slot move notices that were delayed. Called several times a second.</summary>
     internal void Cron(ClusterState? cluster, long nowMs)
     {
         if (_reported is not null && cluster is { IsKnown: true } && _reported.Version != cluster.View.Map!.Version)

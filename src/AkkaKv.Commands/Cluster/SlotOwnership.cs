@@ -16,10 +16,10 @@ public sealed class SlotOwnership
         (Usage, Memory) = (new SlotUsage(engine), new SlotMemory(engine));
     }
 
-    /// <summary>The time and traffic of each slot.</summary>
+    /// <summary>The command time and network traffic of each slot.</summary>
     internal SlotUsage Usage { get; }
 
-    /// <summary>The memory of each slot.</summary>
+    /// <summary>The memory used by each slot's keys.</summary>
     internal SlotMemory Memory { get; }
 
     /// <summary>The incoming slot imports.</summary>
@@ -194,7 +194,7 @@ public sealed class SlotOwnership
         return null;
     }
 
-    /// <summary>The node has become a master or a replica.</summary>
+    /// <summary>Updates slot imports and foreign keys after the node has become a master or a replica.</summary>
     internal void RoleChanged()
     {
         Imports.RoleChanged();
@@ -204,7 +204,7 @@ public sealed class SlotOwnership
             return;
         }
 
-        // The source starts over with the next master, and this node gets those keys as a replica.
+        // The move's source starts over with the next master, and this node gets the imported keys as a replica.
         Imports.End();
         foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(ForeignKeyRemovalProofs.SlotsOf))
         {

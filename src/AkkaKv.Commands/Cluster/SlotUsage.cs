@@ -43,10 +43,10 @@ internal sealed class SlotUsage(CommandEngine engine)
         }
     }
 
-    /// <summary>CONFIG RESETSTAT.</summary>
+    /// <summary>Clears the counters of all slots, for CONFIG RESETSTAT.</summary>
     public void Reset() => _counters.AsSpan().Clear();
 
-    /// <summary>The slot map has changed. A slot that returns later begins at zero.</summary>
+    /// <summary>Clears the counters of slots that this shard has lost, so that a slot that returns later begins at zero.</summary>
     public void ForgetLostSlots(ClusterState cluster)
     {
         for (int slot = 0; slot < _counters?.Length; slot++)
@@ -72,7 +72,7 @@ internal sealed class SlotUsage(CommandEngine engine)
 
     private static int HeaderLength(int number) => number < 10 ? "$0\r\n".Length : 1 + HeaderLength(number / 10);
 
-    /// <summary>The counters of one slot.</summary>
+    /// <summary>The command time and network traffic counters of one slot.</summary>
     internal struct Counters
     {
         public long Nanoseconds;

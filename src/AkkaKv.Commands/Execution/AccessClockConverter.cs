@@ -4,9 +4,9 @@ using AkkaKv.Persistence.Rdb;
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>Converts between the access clocks of keys and the idle time or frequency stored in an RDB file, for one policy and instant.</summary>
-/// <param name="Policy"><c>maxmemory-policy</c>.</param>
-/// <param name="DecayMinutes"><c>lfu-decay-time</c>.</param>
-/// <param name="NowMs">Unix milliseconds.</param>
+/// <param name="Policy">The eviction policy (<c>maxmemory-policy</c>).</param>
+/// <param name="DecayMinutes">The minutes after which an LFU counter drops by one (<c>lfu-decay-time</c>).</param>
+/// <param name="NowMs">The time of the conversion, in Unix milliseconds.</param>
 public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinutes, long NowMs) : IAccessClockConverter
 {
     /// <summary>
@@ -43,7 +43,7 @@ public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinute
     /// to be evicted.
     /// </summary>
     /// <param name="accessClock">The key's access clock on the other node.</param>
-    /// <param name="countsUses">Whether that node's policy is LFU.</param>
+    /// <param name="countsUses">Whether the other node's eviction policy is LFU.</param>
     internal uint Adopt(uint accessClock, bool countsUses)
     {
         if (countsUses != Policy.CountsUses)

@@ -39,10 +39,10 @@ internal sealed class AwaitedKeys
         }
     }
 
-    /// <summary>Whether keys wait to be served.</summary>
+    /// <summary>Whether any key is ready and its blocked sessions have not been served yet.</summary>
     public bool HasReady => _ready.Count > 0;
 
-    /// <summary>How many keys are awaited.</summary>
+    /// <summary>The number of keys that sessions are blocked on.</summary>
     public int Count => _count;
 
     /// <summary>Blocks the session on one more key. A duplicate key is ignored.</summary>
@@ -99,7 +99,7 @@ internal sealed class AwaitedKeys
         }
     }
 
-    /// <summary>Takes the key that became ready first.</summary>
+    /// <summary>Dequeues the key that first became ready for its blocked sessions.</summary>
     public bool TryTakeReady(out AwaitedKey awaited)
     {
         if (!_ready.TryDequeue(out awaited!))

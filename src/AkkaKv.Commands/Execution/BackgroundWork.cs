@@ -13,14 +13,14 @@ internal sealed class BackgroundWork(CommandEngine engine)
 {
     private const long SliceNanoseconds = 500_000;
 
-    // About 0.1 ms of work.
+    // The number of elements handled per step of background work, which takes about 0.1 ms.
     private const int ElementsPerRound = 1000;
 
     // The minimum percentage of time for background work on a saturated server.
     private const int ShareMin = 50;
     private const int SharePerEffort = 3;
 
-    // The time share rises by one percent for each such number of milliseconds that expiry is overdue, so that expired keys do not pile up.
+    // Background work gets one percent more time for every this many milliseconds that expiry is overdue, so that expired keys do not pile up.
     private const int MsLatePerShare = 20;
     private const int ShareForLatenessMax = 25;
     private const int ShareMax = 90;
@@ -50,10 +50,10 @@ internal sealed class BackgroundWork(CommandEngine engine)
     /// <summary>Records that a client's request is being executed.</summary>
     public void NoteRequest() => _othersHadTurns = true;
 
-    /// <summary>There is new work, which begins at the end of the turn.</summary>
+    /// <summary>Signals new background work, which begins at the end of the current turn.</summary>
     public void Wake() => _hasWorkLeft = true;
 
-    /// <summary>Runs the time-driven jobs and one slice. Called several times a second.</summary>
+    /// <summary>Runs the time-driven background jobs and one slice of background work. Called several times a second.</summary>
     public void Cron(long nowMs)
     {
         engine.Indexes.Cron(nowMs);
@@ -62,7 +62,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
         ClaimWaits.SignalIdle(nowMs);
     }
 
-    /// <summary>Runs a slice at the end of a turn, if the time share allows.</summary>
+    /// <summary>Runs a slice of background work at the end of a turn, if its share of the time allows.</summary>
     public void EndTurn(long nowMs)
     {
         if (_hasWorkLeft ? engine.Server.TimestampNanoseconds >= _restsUntil : engine.Store.ReclaimCount > 0)
@@ -102,7 +102,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
         {
             if (ended >= until && i > 0)
             {
-                // Out of time. The next slice checks the remaining jobs.
+                // The slice is out of time. The next slice checks the remaining jobs.
                 _hasWorkLeft = true;
                 break;
             }

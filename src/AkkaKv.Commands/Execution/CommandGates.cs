@@ -36,7 +36,7 @@ internal sealed class CommandGates
         _slots = new SlotCheck(engine);
     }
 
-    /// <summary>The error of the first check that fails; empty if all pass.</summary>
+    /// <summary>Runs the checks that precede a command. Returns the error of the first check that fails; empty if all pass.</summary>
     public ReadOnlySpan<byte> Check(ClientSession session, CommandRow row, in Arguments request, long nowMs)
     {
         ServerSettings settings = _engine.Settings;

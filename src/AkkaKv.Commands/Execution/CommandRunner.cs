@@ -57,7 +57,7 @@ internal sealed class CommandRunner
     /// <summary>When the last request's command ended, by <see cref="Host.IServerControl.TimestampNanoseconds"/>; 0 if none ran.</summary>
     public long EndedAtNanoseconds => _endedAt;
 
-    /// <summary>Starts a request. If it directly <paramref name="follows"/> another, its timing starts where the previous command ended.</summary>
+    /// <summary>Starts timing a request. If it directly <paramref name="follows"/> another request, its timing starts where the previous command ended.</summary>
     public void Begin(bool follows)
     {
         if (!follows)
@@ -129,7 +129,7 @@ internal sealed class CommandRunner
         }
         finally
         {
-            // Also after an internal error: the earlier commands have changed the store, and the next request must not become part of this transaction.
+            // End the group even after an internal error: the earlier commands have changed the store, and the next request must not become part of this transaction.
             _propagation.EndGroup();
             _propagation.Suppress();
             _context.IsInTransaction = false;
@@ -175,7 +175,7 @@ internal sealed class CommandRunner
         _propagation.Suppress();
     }
 
-    /// <summary>Runs a command that a script calls, on the session of scripts.</summary>
+    /// <summary>Runs a command that a script calls, on the internal session for scripts.</summary>
     public void CallFromScript(ClientSession session, CommandRow row, in Arguments request)
     {
         CallNested(session, row, request);
@@ -201,7 +201,7 @@ internal sealed class CommandRunner
             ClientSession session = node.Value;
             if (session.Host.HasHungUp)
             {
-                // The client has disconnected, but a later request overtook that message. Data served to it would be lost.
+                // The client has disconnected, but a later request overtook the disconnect message. Data served to this client would be lost.
                 continue;
             }
 

@@ -28,10 +28,10 @@ internal sealed class Defragmentation(CommandEngine engine)
     /// <summary>The total duration of all defragmentation runs, in milliseconds.</summary>
     public long TotalMs => (_nanosecondsBefore / 1_000_000) + CurrentMs;
 
-    /// <summary>Blocks that were moved.</summary>
+    /// <summary>The number of memory blocks that defragmentation has moved.</summary>
     public long Moves => Sum(database => database.CompactionMoves);
 
-    /// <summary>Blocks that were examined but not moved.</summary>
+    /// <summary>The number of memory blocks that defragmentation has examined but not moved.</summary>
     public long Misses => Sum(database => database.CompactionMisses);
 
     /// <summary>Checks the fragmentation and starts the slices that are due before the next check.</summary>
@@ -50,7 +50,7 @@ internal sealed class Defragmentation(CommandEngine engine)
         Continue();
     }
 
-    /// <summary>Runs one slice, if any is due.</summary>
+    /// <summary>Runs one slice of defragmentation, if any is due.</summary>
     public void Continue()
     {
         if (_slices == 0)
@@ -68,7 +68,7 @@ internal sealed class Defragmentation(CommandEngine engine)
                 _database = (_database + 1) % engine.Store.DatabaseCount;
                 if (_database == 0)
                 {
-                    // One full pass is done. The next cron checks whether another is needed.
+                    // One full defragmentation pass is done. The next cron checks whether another is needed.
                     _slices = 0;
                     return;
                 }
@@ -82,7 +82,7 @@ internal sealed class Defragmentation(CommandEngine engine)
         }
     }
 
-    /// <summary>Redis's rule: from the lower threshold on, the effort grows with the waste up to the upper threshold.</summary>
+    /// <summary>The percentage of time to spend on defragmentation. As in Redis, it grows with the wasted memory between the lower and the upper threshold.</summary>
     private int Effort()
     {
         ServerSettings settings = engine.Settings;

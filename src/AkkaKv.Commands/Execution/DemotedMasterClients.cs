@@ -29,7 +29,7 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
     /// <summary>The client whose command is changing the role. It stays connected to get its reply.</summary>
     public ClientSession? Ordering { get; set; }
 
-    /// <summary>Checks for a role change. Called outside of any command.</summary>
+    /// <summary>Checks whether the server's role has changed, and if it was demoted, disconnects its clients. Called outside of any command.</summary>
     public void CheckRole(long nowMs)
     {
         // A failover in progress may still be aborted, leaving this node the master.

@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>What the host does after a request.</summary>
+/// <summary>Tells the host how to continue with a session after a request has been executed.</summary>
 public enum ExecutionResult
 {
     /// <summary>Go on with the session's next request.</summary>

@@ -28,16 +28,13 @@ public sealed class ExpiryPolicy
         OfReplica = new ReplicaExpiry(engine);
     }
 
-    /// <summary>Removal of fields that have expired.</summary>
+    /// <summary>Removes expired hash fields.</summary>
     internal FieldExpiry Fields { get; }
 
     /// <summary>Expires the keys that clients wrote on a writable replica.</summary>
     internal ReplicaExpiry OfReplica { get; }
 
-    /// <summary>
-    /// Whether this shard decides when a key has expired. It does not in a slot that it does not own, nor in one that it is handing over: the target has the
-    /// key, and would announce its expiry a second time. In <c>import-mode</c> the server that is being copied decides.
-    /// </summary>
+    /// <summary>Whether this shard decides when a key has expired. It does not for a slot that it does not own or is handing over: the target has the key, and would announce its expiry a second time. In <c>import-mode</c> the server that is being copied decides.</summary>
     internal bool Decides(ReadOnlySpan<byte> key)
     {
         if (_engine.Settings.ImportMode)
@@ -60,7 +57,7 @@ public sealed class ExpiryPolicy
     /// <summary>Removes an expired key and notifies replicas, watchers and subscribers.</summary>
     internal void Remove(Database database, ReadOnlySpan<byte> key)
     {
-        // The span may lie in the entry that is about to be freed.
+        // Copy the key's name, because it may lie in the entry that is about to be freed.
         ReadOnlySpan<byte> name = _key.Hold(key);
         _engine.LazyFree.Remove(database, name, _engine.Settings.LazyFreeLazyExpire);
         _engine.Statistics.ExpiredKeys++;
@@ -91,7 +88,7 @@ public sealed class ExpiryPolicy
             return _engine.Replication.IsReplica && _engine.Server.Loading is null && OfReplica.RemoveNext(nowMs);
         }
 
-        // No key is deferred while resuming, so resuming terminates.
+        // No key's expiry is deferred while deferred keys are being reconsidered, so reconsidering them always ends.
         if (_isResuming && ResumeSome())
         {
             return true;

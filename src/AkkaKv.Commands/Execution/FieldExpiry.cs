@@ -70,7 +70,7 @@ internal sealed class FieldExpiry(CommandEngine engine)
         return true;
     }
 
-    /// <summary>Returns how many fields it has removed.</summary>
+    /// <summary>Removes some expired fields from a hash, and returns how many.</summary>
     private int RemoveFrom(Database database, ReadOnlySpan<byte> name, long nowMs)
     {
         HashEditor hash = database.EditHash(database.Find(name));

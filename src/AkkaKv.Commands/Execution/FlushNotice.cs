@@ -6,14 +6,12 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>Records the sender and time of a FLUSHALL or FLUSHDB in the log and, for backups, in the replication stream.</summary>
-/// <remarks>
-/// The mark is a capability (<c>REPLCONF capa "flush TIME CLIENT"</c>), which Redis and earlier releases ignore. The append-only file does not get it.
-/// </remarks>
+/// <remarks>In the replication stream a flush is marked by a capability (<c>REPLCONF capa "flush TIME CLIENT"</c>), which Redis and earlier releases ignore. The append-only file does not get the mark.</remarks>
 internal static class FlushNotice
 {
     private const int NameLengthMax = 100;
 
-    /// <summary>To be called before the keys are removed.</summary>
+    /// <summary>Records the sender and time of a FLUSHALL or FLUSHDB. Call it before the keys are removed.</summary>
     public static void Record(CommandContext context, string command, long keys)
     {
         CommandEngine engine = context.Engine;

@@ -33,7 +33,7 @@ internal static class HandlerGuard
         }
         catch
         {
-            // An internal error. The client will be disconnected; replicas must get neither a partial command nor a stream that lacks its effects.
+            // After an internal error the client is disconnected; replicas must get neither a partial command nor a stream that lacks the command's effects.
             if (engine.Propagation.Abandon() || MayHaveChanged(engine, context, row, usedBefore))
             {
                 engine.Replication.Diverged();

@@ -8,7 +8,7 @@ internal sealed class KeyBuffer
 
     private byte[] _bytes = new byte[UsualSize];
 
-    /// <summary>A copy of the name, valid until the next call.</summary>
+    /// <summary>Copies a key's name into the buffer. The copy is valid until the next call.</summary>
     public ReadOnlySpan<byte> Hold(ReadOnlySpan<byte> key)
     {
         if (_bytes.Length < key.Length || _bytes.Length > LargestKept)

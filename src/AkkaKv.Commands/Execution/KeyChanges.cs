@@ -42,7 +42,7 @@ public sealed class KeyChanges(CommandEngine engine)
         engine.Tracking.Invalidate(by is null ? null : engine.Scripts.Running.Caller ?? by, key);
     }
 
-    /// <summary>All keys of a database are about to vanish, or to be exchanged for those of <paramref name="replacement"/>.</summary>
+    /// <summary>Reports that all keys of a database are about to be removed, or exchanged for those of <paramref name="replacement"/>.</summary>
     internal void AllKeysChanged(Database database, Database? replacement, long nowMs)
     {
         engine.WatchedKeys.TouchAll(database, replacement, nowMs);

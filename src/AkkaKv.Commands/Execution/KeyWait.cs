@@ -12,7 +12,7 @@ namespace AkkaKv.Commands.Execution;
 /// </remarks>
 public abstract class KeyWait
 {
-    /// <summary>The type of value that is waited for.</summary>
+    /// <summary>The type of value that the blocked command waits for.</summary>
     public abstract DataType Type { get; }
 
     /// <summary>Whether <see cref="OnKeyLost"/> is called for keys that no longer hold the awaited type.</summary>
@@ -24,8 +24,6 @@ public abstract class KeyWait
     /// </summary>
     public abstract bool Serve(CommandContext context, ReadOnlySpan<byte> key);
 
-    /// <summary>
-    /// <paramref name="key"/> was removed, or holds another type now (XREADGROUP: there is no group any more). True if that ended the wait with a reply.
-    /// </summary>
+    /// <summary>Called when the awaited <paramref name="key"/> was removed or now holds another type (for XREADGROUP, its group is gone). Returns true if the wait was ended with a reply.</summary>
     public virtual bool OnKeyLost(CommandContext context, ReadOnlySpan<byte> key) => false;
 }

@@ -15,9 +15,9 @@ public static class KeyWaitExtensions
     /// no reply. Returns false where blocking is not allowed (in a transaction or script, or on the link from a master); the handler then sends its empty
     /// reply.
     /// </summary>
-    /// <param name="context">The command that found nothing.</param>
-    /// <param name="wait">How the command resumes.</param>
-    /// <param name="firstKey">The argument that is the first key.</param>
+    /// <param name="context">The context of the blocking command that found no data.</param>
+    /// <param name="wait">The handler that serves the blocked command once a key has data.</param>
+    /// <param name="firstKey">The argument index of the first key.</param>
     /// <param name="keyCount">The number of keys; duplicates are allowed.</param>
     /// <param name="deadlineMs">When waiting ends, Unix milliseconds, or <see cref="long.MaxValue"/>.</param>
     public static bool TryWaitForKeys(this CommandContext context, KeyWait wait, int firstKey, int keyCount, long deadlineMs)
@@ -37,7 +37,7 @@ public static class KeyWaitExtensions
         return true;
     }
 
-    /// <summary>As <see cref="TryWaitForKeys"/>, but where blocking is not allowed it replies with a null array, as on a timeout.</summary>
+    /// <summary>Blocks the session like <see cref="TryWaitForKeys"/>, but where blocking is not allowed replies with a null array, as on a timeout.</summary>
     public static void WaitForKeys(this CommandContext context, KeyWait wait, int firstKey, int keyCount, long deadlineMs)
     {
         if (!context.TryWaitForKeys(wait, firstKey, keyCount, deadlineMs))
@@ -49,9 +49,9 @@ public static class KeyWaitExtensions
     /// <summary>
     /// Reads a timeout in seconds, which may have a fraction; 0 means to wait for ever. On failure the error is written and false returned.
     /// </summary>
-    /// <param name="context">The command.</param>
-    /// <param name="index">The argument.</param>
-    /// <param name="deadlineMs">When the time is over, Unix milliseconds, or <see cref="long.MaxValue"/>.</param>
+    /// <param name="context">The context of the running command.</param>
+    /// <param name="index">The argument index of the timeout.</param>
+    /// <param name="deadlineMs">Receives the deadline in Unix milliseconds, or <see cref="long.MaxValue"/> for none.</param>
     public static bool TryReadTimeoutSeconds(this CommandContext context, int index, out long deadlineMs)
     {
         deadlineMs = long.MaxValue;
@@ -72,7 +72,7 @@ public static class KeyWaitExtensions
         return TryAddTimeout(context, seconds * 1000, out deadlineMs);
     }
 
-    /// <summary>As <see cref="TryReadTimeoutSeconds"/>, of an integer number of milliseconds (XREAD BLOCK).</summary>
+    /// <summary>Reads a timeout in whole milliseconds (XREAD BLOCK); otherwise like <see cref="TryReadTimeoutSeconds"/>.</summary>
     public static bool TryReadTimeoutMilliseconds(this CommandContext context, int index, out long deadlineMs)
     {
         deadlineMs = long.MaxValue;

@@ -27,7 +27,7 @@ internal sealed class LazyFree(IServerControl server, Store store)
     public long FreedObjects => Interlocked.Read(ref _freedObjects) + CountReclaimed() - _reclaimedAtReset;
 
     /// <summary>Removes a key. Only values large enough to be slow to free are freed in the background.</summary>
-    /// <returns>Whether the key was there.</returns>
+    /// <returns>Whether the key existed.</returns>
     public bool Remove(Database database, ReadOnlySpan<byte> key, bool inBackground)
     {
         if (!inBackground)
@@ -50,7 +50,7 @@ internal sealed class LazyFree(IServerControl server, Store store)
         return removed;
     }
 
-    /// <summary>Frees <paramref name="memory"/>.</summary>
+    /// <summary>Frees memory that was detached from the store, at once or in the background.</summary>
     public void Free(DetachedMemory memory, bool inBackground)
     {
         if (!inBackground || memory.Keys == 0)

@@ -6,23 +6,23 @@ namespace AkkaKv.Commands.Execution;
 /// </summary>
 public static class LfuCounter
 {
-    /// <summary>A new key's counter, high enough that the key is not evicted before it can be used.</summary>
+    /// <summary>A new key's LFU counter, high enough that the key is not evicted before it can be used.</summary>
     public const byte Initial = 5;
 
     private const uint MinuteMask = 0xFFFF;
     private const int MillisecondsPerMinute = 60_000;
     private const int MinutesPerDay = 24 * 60;
 
-    /// <summary>The clock of a key that is created at <paramref name="nowMs"/>.</summary>
+    /// <summary>The LFU access clock of a key that is created at <paramref name="nowMs"/>.</summary>
     public static uint New(long nowMs) => Clock(nowMs, Initial);
 
     /// <summary>The access clock for a key with a given counter.</summary>
     public static uint With(byte counter, long nowMs) => Clock(nowMs, counter);
 
-    /// <summary>The counter as it is at <paramref name="nowMs"/>.</summary>
+    /// <summary>A key's LFU counter at <paramref name="nowMs"/>, after decay.</summary>
     /// <param name="clock">The entry's access clock.</param>
-    /// <param name="nowMs">Unix milliseconds.</param>
-    /// <param name="decayMinutes"><c>lfu-decay-time</c>; 0: it is never lowered.</param>
+    /// <param name="nowMs">The current time in Unix milliseconds.</param>
+    /// <param name="decayMinutes">The minutes after which the counter drops by one (<c>lfu-decay-time</c>); 0 for never.</param>
     public static byte At(uint clock, long nowMs, int decayMinutes)
     {
         uint counter = clock & byte.MaxValue;
@@ -41,10 +41,10 @@ public static class LfuCounter
     /// <paramref name="logFactor"/> + 1 (Morris's approximate counting).
     /// </summary>
     /// <param name="clock">The entry's access clock.</param>
-    /// <param name="nowMs">Unix milliseconds.</param>
-    /// <param name="decayMinutes"><c>lfu-decay-time</c>.</param>
-    /// <param name="logFactor"><c>lfu-log-factor</c>.</param>
-    /// <param name="random">64 random bits.</param>
+    /// <param name="nowMs">The current time in Unix milliseconds.</param>
+    /// <param name="decayMinutes">The minutes after which the counter drops by one (<c>lfu-decay-time</c>).</param>
+    /// <param name="logFactor">How slowly the LFU counter grows with use (<c>lfu-log-factor</c>).</param>
+    /// <param name="random">64 random bits, which decide whether the LFU counter grows.</param>
     public static uint Used(uint clock, long nowMs, int decayMinutes, int logFactor, ulong random)
     {
         byte counter = At(clock, nowMs, decayMinutes);
@@ -60,7 +60,7 @@ public static class LfuCounter
         return Clock(nowMs, counter);
     }
 
-    /// <summary>The clock with its minute set back to <paramref name="nowMs"/>, if that minute is up to a day ahead.</summary>
+    /// <summary>Sets the minute of an LFU access clock back to <paramref name="nowMs"/>, if that minute is up to a day ahead.</summary>
     internal static uint NotAfter(uint clock, long nowMs) => (((clock >> 8) - Minute(nowMs)) & MinuteMask) <= MinutesPerDay ? Clock(nowMs, (byte)clock) : clock;
 
     private static uint Clock(long nowMs, byte counter) => (Minute(nowMs) << 8) | counter;

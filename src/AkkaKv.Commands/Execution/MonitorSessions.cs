@@ -30,7 +30,7 @@ public sealed class MonitorSessions
         _sessions.Remove(session);
     }
 
-    /// <summary>Shows one executed command, in Redis's form: <c>1339518083.107412 [0 127.0.0.1:60866] "get" "x"</c>.</summary>
+    /// <summary>Sends one executed command to the MONITOR clients, in Redis's format: <c>1339518083.107412 [0 127.0.0.1:60866] "get" "x"</c>.</summary>
     internal void Show(ClientSession source, CommandRow row, in Arguments request, long unixTimeMicroseconds)
     {
         if (row.Has(CommandFlags.Admin))
@@ -55,6 +55,6 @@ public sealed class MonitorSessions
         }
     }
 
-    /// <summary>Redis names a Unix socket here without the port 0 that CLIENT LIST gives it.</summary>
+    /// <summary>A client's address for MONITOR. Redis shows a Unix socket there without the port 0 that CLIENT LIST adds.</summary>
     private static string AddressOf(ClientSession source) => source.IsUnix ? $"unix:{source.Address[..source.Address.LastIndexOf(':')]}" : source.Address;
 }

@@ -15,7 +15,7 @@ public sealed class PauseState
     /// <summary>Whether writes are paused while the master waits for its lease.</summary>
     public bool AwaitsLease { get; set; }
 
-    /// <summary>Whether anything is held back at <paramref name="nowMs"/>.</summary>
+    /// <summary>Whether any commands are paused at <paramref name="nowMs"/>.</summary>
     public bool IsActive(long nowMs) => IsForFailover || AwaitsLease || IsByClient(nowMs);
 
     /// <summary>Whether all commands are held back, not only those that write.</summary>
@@ -29,14 +29,14 @@ public sealed class PauseState
         _untilMs = Math.Max(extends ? _untilMs : 0, untilMs);
     }
 
-    /// <summary>CLIENT UNPAUSE: ends what CLIENT PAUSE began.</summary>
+    /// <summary>Ends the pause that CLIENT PAUSE began, for CLIENT UNPAUSE.</summary>
     public void End()
     {
         _untilMs = 0;
         _allCommands = false;
     }
 
-    /// <summary>Shifts the deadline after a wall clock jump, so that the remaining time is unchanged.</summary>
+    /// <summary>Shifts the pause's deadline after a wall clock jump, so that the remaining time is unchanged.</summary>
     internal void ClockWasSet(long byMs) => _untilMs = _untilMs is 0 or long.MaxValue ? _untilMs : _untilMs + byMs;
 
     /// <summary>How much is left of a pause by CLIENT PAUSE; 0 if there is none.</summary>

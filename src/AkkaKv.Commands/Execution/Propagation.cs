@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Execution;
 /// Turns executed writes into the replication stream: verbatim where possible, replaced where a handler says so, with SELECT where the database
 /// changes, and inside MULTI/EXEC where one request propagates several commands, so that a replica never shows half of it.
 /// </summary>
-/// <remarks>Redis 7.0's propagatePendingCommands. A plain SET passes through without any copy or allocation of ours.</remarks>
+/// <remarks>Corresponds to Redis 7.0's propagatePendingCommands. A plain SET is propagated without any extra copy or allocation.</remarks>
 public sealed class Propagation
 {
     /// <summary>Arguments of at least this length are appended to the stream directly, without an intermediate copy.</summary>
@@ -97,7 +97,7 @@ public sealed class Propagation
         _pendingCount = _countBefore;
         _mode = Mode.Never;
 
-        // SELECT may have been dropped with it.
+        // A SELECT may have been dropped with the failed command's output.
         ForgetSelectedDatabase();
         return hasBegun;
     }
@@ -111,9 +111,7 @@ public sealed class Propagation
     /// <summary>Does not propagate the running command itself, only commands added with <see cref="Add(int, int)"/>.</summary>
     internal void Suppress() => _mode = Mode.Never;
 
-    /// <summary>
-    /// If the running command is propagated, argument <paramref name="index"/> is <paramref name="value"/> in decimal. The "(" of an exclusive bound stays.
-    /// </summary>
+    /// <summary>Makes the running command propagate with argument <paramref name="index"/> rewritten as <paramref name="value"/> in decimal. The "(" of an exclusive bound stays.</summary>
     internal void Respell(int index, double value)
     {
         if (_mode == Mode.IfChanged)
@@ -125,10 +123,10 @@ public sealed class Propagation
         _respelled[index] = value;
     }
 
-    /// <summary>The running command is propagated although it changes no key.</summary>
+    /// <summary>Propagates the running command even if it changes no key.</summary>
     internal void Force() => _mode = Mode.Always;
 
-    /// <summary>The running command is sent to replicas although it changes no data, so that no file needs it (PUBLISH).</summary>
+    /// <summary>Sends the running command to replicas but not to the AOF, because it changes no data (PUBLISH).</summary>
     internal void ForceToReplicas() => _mode = Mode.ToReplicas;
 
     /// <summary>
@@ -148,7 +146,7 @@ public sealed class Propagation
         Flush();
     }
 
-    /// <summary>Begins a command of <paramref name="argumentCount"/> arguments; they follow by <see cref="AddArgument(ReadOnlySpan{byte})"/>.</summary>
+    /// <summary>Begins a command to propagate, with <paramref name="argumentCount"/> arguments that are then added by <see cref="AddArgument(ReadOnlySpan{byte})"/>.</summary>
     internal void Add(int database, int argumentCount) => Add(database, argumentCount, IsEnabled);
 
     /// <summary>
@@ -252,7 +250,7 @@ public sealed class Propagation
         }
     }
 
-    /// <summary>Sends what is pending, in a transaction when it is more than one command.</summary>
+    /// <summary>Writes the pending commands to the replication stream, in a transaction if there are several.</summary>
     internal void Flush()
     {
         if (_pendingCount == 0 || _grouping)

@@ -8,22 +8,22 @@ public sealed class QuorumAccessState
     /// <summary>Whether reads are held like writes: the master has no lease yet, or has not yet proved that it has every acknowledged write.</summary>
     public bool ReadsWait { get; set; }
 
-    /// <summary>The error for all reads and writes; null if both are served.</summary>
+    /// <summary>The error with which the master refuses all reads and writes; null if both are served.</summary>
     public byte[]? Refusal { get; set; }
 
-    /// <summary>The error for writes; null if they are served.</summary>
+    /// <summary>The error with which the master refuses writes; null if writes are served.</summary>
     public byte[]? WriteRefusal { get; set; }
 
-    /// <summary>The master timed out waiting for its lease.</summary>
+    /// <summary>The error sent when the master timed out waiting for its lease.</summary>
     public static byte[] NoLease { get; } = ErrorText.Fenced.ToArray();
 
-    /// <summary>The master timed out waiting for the quorum members to report their offsets.</summary>
+    /// <summary>The error sent when the master timed out waiting for the quorum members to report their offsets.</summary>
     public static byte[] NoCertainty { get; } =
         "NOREPLICAS Too few data nodes are connected to verify that this master has every acknowledged write. Nothing was executed."u8.ToArray();
 
-    /// <summary>The master cannot write its quorum state to disk.</summary>
+    /// <summary>The error sent when the master cannot write its quorum state to disk.</summary>
     public static byte[] NotRecorded { get; } = "NOREPLICAS This master cannot write quorum.json; see its log. Nothing was executed."u8.ToArray();
 
-    /// <summary>Too few members are connected for a write to reach a majority.</summary>
+    /// <summary>The error sent when too few quorum members are connected for a write to reach a majority.</summary>
     public static byte[] NoMajority { get; } = "NOREPLICAS Fewer than a majority of the data nodes are connected. Nothing was executed."u8.ToArray();
 }

@@ -7,7 +7,7 @@ internal sealed class RandomSequence(ulong seed)
 
     private ulong _state = seed;
 
-    /// <summary>64 random bits.</summary>
+    /// <summary>Returns the next 64 random bits.</summary>
     public ulong Next()
     {
         ulong random = Peek(1);

@@ -17,7 +17,7 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
     private readonly PriorityQueue<(int Database, byte[] Key), long> _next = new();
     private readonly List<(Database Database, byte[] Key)> _changed = [];
 
-    /// <summary>How many keys are remembered.</summary>
+    /// <summary>The number of keys whose expiry the writable replica tracks itself.</summary>
     public int Count => _expiries.Count;
 
     /// <summary>Records a key changed on a replica. Its expiry is read when the command ends.</summary>

@@ -122,7 +122,7 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
         return count;
     }
 
-    /// <summary>A separate method, so that a single request does not pay for zeroing the stack buffer.</summary>
+    /// <summary>Prefetches for several requests. A separate method, so that a single request does not pay for zeroing the stack buffer.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     private int AtSeveral(Database database, CommandTable commands, RequestBatch batch, int first, int count)
     {

@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Execution;
 /// </summary>
 internal sealed class RequestRejections(CommandEngine engine)
 {
-    /// <summary>There is no such command, or it is not served.</summary>
+    /// <summary>Rejects a request whose command is unknown or not served.</summary>
     public ExecutionResult Unknown(ClientSession session, in Arguments request)
     {
         if (HttpRequestDetector.Begins(request[0]))
@@ -31,7 +31,7 @@ internal sealed class RequestRejections(CommandEngine engine)
         return Reject(session, null, request.Count == 1 && engine.Settings.RepliesAsRedis8 ? error : $"{error}, with args beginning with: {arguments}");
     }
 
-    /// <summary>The command has no such subcommand.</summary>
+    /// <summary>Rejects a request whose subcommand is unknown.</summary>
     public ExecutionResult UnknownSubcommand(ClientSession session, in Arguments request)
     {
         return Reject(session, null, $"ERR unknown subcommand '{ErrorText.Shown(request[1])}'. Try {ErrorText.Container(request)} HELP.");
@@ -41,7 +41,7 @@ internal sealed class RequestRejections(CommandEngine engine)
     public ExecutionResult WrongArgumentCount(ClientSession session, CommandRow row) =>
         Reject(session, row, $"ERR wrong number of arguments for '{row.FullName}' command");
 
-    /// <summary>The command may not run now, for the reason that <paramref name="error"/> gives.</summary>
+    /// <summary>Rejects a request with the given <paramref name="error"/>.</summary>
     public ExecutionResult Reject(ClientSession session, CommandRow? row, ReadOnlySpan<byte> error)
     {
         if (row is not null)

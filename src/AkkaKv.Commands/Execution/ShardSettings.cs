@@ -34,7 +34,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         ? $"ERR '{parameter}' is a per-node setting and cannot be set through a router; set it on the node itself (the current master is {by.LocalAddress})"
         : null;
 
-    /// <summary>ACL DELUSER from another node may be the label of its next request; see <see cref="ConfiguredPasswords"/>.</summary>
+    /// <summary>Reads a user name of another node's ACL DELUSER, which may be the password label for its next request; see <see cref="ConfiguredPasswords"/>.</summary>
     public void ReadLabel(ClientSession by, ReadOnlySpan<byte> name)
     {
         if (IsNode(by))
@@ -46,7 +46,7 @@ internal sealed class ShardSettings(CommandEngine engine)
     /// <summary>Whether this node's configured password overrides the one in a request from another node.</summary>
     public bool KeepsPassword(ClientSession by, string? subject) => subject is not null && IsNode(by) && Passwords.Overrules(subject);
 
-    /// <summary>CONFIG SET has changed parameters.</summary>
+    /// <summary>Records the parameters that CONFIG SET has changed, and replicates the change if it is shard-wide.</summary>
     public void Changed(ClientSession by, IReadOnlyList<(string Name, string Value)> values)
     {
         foreach ((string name, string value) in values)
@@ -85,7 +85,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>ACL SETUSER has changed a user.</summary>
+    /// <summary>Records that ACL SETUSER has changed a user, and replicates the change if it is shard-wide.</summary>
     public void Changed(ClientSession by, AclUser user, bool hasNewPasswords)
     {
         engine.Routers.UsersChanged();
@@ -102,7 +102,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>ACL DELUSER has removed a user.</summary>
+    /// <summary>Records that ACL DELUSER has removed a user, and replicates the removal if it is shard-wide.</summary>
     public void Removed(ClientSession by, AclUser user)
     {
         if (!IsForShard(by))

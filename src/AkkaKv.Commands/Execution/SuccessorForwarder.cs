@@ -16,13 +16,13 @@ internal sealed class SuccessorForwarder(CommandEngine engine)
     /// <summary>Whether requests are being forwarded: there is a new master that clients may not know yet.</summary>
     public bool IsForwarding { get; private set; }
 
-    /// <summary>How many clients wait for the successor's answer.</summary>
+    /// <summary>The number of clients that wait for the new master's reply to a forwarded request.</summary>
     public int Waiting { get; private set; }
 
-    /// <summary>Starts forwarding, after the new master has taken over.</summary>
+    /// <summary>Starts forwarding requests to the new master, after it has taken over.</summary>
     public void Begin(long untilMs) => (IsForwarding, _untilMs) = (engine.Server.CanForwardToSuccessor, untilMs);
 
-    /// <summary>Stops forwarding when the period ends or this node becomes a master again.</summary>
+    /// <summary>Stops forwarding requests to the new master when the forwarding period ends or this node becomes a master again.</summary>
     public void Cron(long nowMs) => IsForwarding &= nowMs < _untilMs && engine.Replication.IsReplica;
 
     /// <summary>
@@ -51,7 +51,7 @@ internal sealed class SuccessorForwarder(CommandEngine engine)
         return ExecutionResult.Close;
     }
 
-    /// <summary>Sends a request to the successor, and lets its client wait for the answer.</summary>
+    /// <summary>Forwards a request to the new master, and blocks its client until the reply arrives.</summary>
     public void Forward(ClientSession session, in Arguments request)
     {
         RequestEffects effects = RepeatableCommands.EffectsOf(session.LastCommand!, request, isInTransaction: false);
@@ -67,9 +67,9 @@ internal sealed class SuccessorForwarder(CommandEngine engine)
     }
 
     /// <summary>Completes a forwarded request, with the new master's reply or without one.</summary>
-    /// <param name="late">The request.</param>
-    /// <param name="reply">The answer; empty: there is none.</param>
-    /// <param name="wasSent">Whether it may have been executed.</param>
+    /// <param name="late">The request that was forwarded to the new master.</param>
+    /// <param name="reply">The new master's reply; empty if there is none.</param>
+    /// <param name="wasSent">Whether the request was sent, so that the new master may have executed it.</param>
     public void End(SuccessorRequest late, ReadOnlySpan<byte> reply, bool wasSent)
     {
         Waiting--;

@@ -39,7 +39,7 @@ public sealed class HostEvents(CommandEngine engine)
         }
         else
         {
-            // A master expires all keys itself, so separate tracking is not needed.
+            // A master expires all keys itself, so the keys that clients wrote while it was a replica need no separate tracking.
             engine.Expiry.OfReplica.Clear();
         }
 

@@ -2,16 +2,16 @@ using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Commands.Host;
 
-/// <summary>The host's part of CHECKPOINT. It writes the replies.</summary>
+/// <summary>The host's implementation of the CHECKPOINT subcommands. Each method writes its own reply.</summary>
 public interface ICheckpoints
 {
-    /// <summary>Marks the current offset, and holds the replies to later writes for at most <paramref name="holdMs"/>.</summary>
+    /// <summary>Marks the current replication offset for a checkpoint, and holds the replies to later writes for at most <paramref name="holdMs"/>.</summary>
     void Mark(ClientSession session, int holdMs);
 
-    /// <summary>Ends the session's hold.</summary>
+    /// <summary>Releases the write replies that were held for the session's checkpoint.</summary>
     void Commit(ClientSession session);
 
-    /// <summary>Releases the hold of a closed session.</summary>
+    /// <summary>Releases the write replies that were held for the checkpoint of a session that has closed.</summary>
     void Forget(ClientSession session);
 
     /// <summary>Lists the masters and data nodes, also to the client of a router.</summary>

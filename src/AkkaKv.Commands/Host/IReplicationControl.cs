@@ -34,10 +34,10 @@ public interface IReplicationControl
     /// <summary>Bytes of the replication buffer that belong to the backlog. Read before every command while <c>maxmemory</c> is set.</summary>
     long BacklogMemory => Execution.Eviction.CountedMemory.BacklogOf(GetFacts());
 
-    /// <summary>Bytes received from masters so far.</summary>
+    /// <summary>The replication bytes received from masters so far.</summary>
     long InputBytes { get; }
 
-    /// <summary>Bytes given to replicas so far, snapshots included.</summary>
+    /// <summary>The replication bytes sent to replicas so far, snapshots included.</summary>
     long OutputBytes { get; }
 
     /// <summary>How many replicas acknowledged within the last <paramref name="maxLagSeconds"/> seconds, for min-replicas-to-write.</summary>
@@ -55,7 +55,7 @@ public interface IReplicationControl
     /// <summary>The current replication state, for INFO, ROLE and CLIENT.</summary>
     ReplicationFacts GetFacts();
 
-    /// <summary>REPLICAOF: become a replica of that address, or a master when <paramref name="host"/> is null. Returns an error's text, or null.</summary>
+    /// <summary>Runs REPLICAOF: makes this server a replica of the given address, or a master if <paramref name="host"/> is null. Returns an error's text, or null.</summary>
     string? ReplicaOf(string? host, int port);
 
     /// <summary>REPLICAOF with an address, from this session: an operator may name a master of another cluster, a sentinel may not.</summary>
@@ -88,7 +88,7 @@ public interface IReplicationControl
     /// <param name="timeoutMs">How long to wait for the replica; null for no limit.</param>
     string? BeginFailover(string? host, long port, bool isForced, long? timeoutMs);
 
-    /// <summary>FAILOVER ABORT. Returns an error's text, or null.</summary>
+    /// <summary>Aborts a running FAILOVER. Returns an error's text, or null.</summary>
     string? AbortFailover();
 
     /// <summary>
@@ -100,18 +100,18 @@ public interface IReplicationControl
     /// <summary>REPLCONF from <paramref name="session"/>: options before PSYNC, acknowledgements after it. The host writes the reply, if any.</summary>
     void ReplicaConfiguration(ClientSession session, in Arguments request);
 
-    /// <summary>The connection of a replica, handed over with <see cref="BeginSync"/>, is gone.</summary>
+    /// <summary>Reports that the connection of a replica, handed over with <see cref="BeginSync"/>, has closed.</summary>
     void EndSync(ClientSession session)
     {
     }
 }
 
 /// <summary>A replica as its master sees it.</summary>
-/// <param name="Host">The address it announced, or the one it connected from.</param>
-/// <param name="Port">Its port for clients.</param>
-/// <param name="State">INFO's word: <c>wait_bgsave</c>, <c>send_bulk</c>, <c>online</c>.</param>
-/// <param name="Offset">The last offset it acknowledged.</param>
-/// <param name="LagSeconds">Seconds since its last acknowledgement.</param>
+/// <param name="Host">The address that the replica announced, or else the address it connected from.</param>
+/// <param name="Port">The replica's port for clients.</param>
+/// <param name="State">The replica's state as INFO shows it: <c>wait_bgsave</c>, <c>send_bulk</c> or <c>online</c>.</param>
+/// <param name="Offset">The last replication offset that the replica acknowledged.</param>
+/// <param name="LagSeconds">The seconds since the replica's last acknowledgement.</param>
 public sealed record ReplicaFacts(string Host, int Port, string State, long Offset, long LagSeconds);
 
 /// <summary>The link of a replica to its master.</summary>
@@ -126,7 +126,7 @@ public sealed record MasterLinkFacts
     /// <summary>The master's port.</summary>
     public required int Port { get; init; }
 
-    /// <summary>ROLE's word: <c>connect</c>, <c>connecting</c>, <c>handshake</c>, <c>sync</c> or <c>connected</c>.</summary>
+    /// <summary>The state of the link to the master as ROLE shows it: <c>connect</c>, <c>connecting</c>, <c>handshake</c>, <c>sync</c> or <c>connected</c>.</summary>
     public required string State { get; init; }
 
     /// <summary>Seconds since anything came from the master; -1 without a link.</summary>
@@ -144,7 +144,7 @@ public sealed record MasterLinkFacts
     /// <summary>Seconds since the snapshot transfer last made progress.</summary>
     public long SyncLastIoSecondsAgo { get; init; }
 
-    /// <summary>Seconds since the link broke; -1 when it never was up.</summary>
+    /// <summary>The seconds since the link to the master broke; -1 if it was never up.</summary>
     public long DownSinceSeconds { get; init; } = -1;
 
     /// <summary>The offset up to which the stream was received.</summary>
@@ -153,7 +153,7 @@ public sealed record MasterLinkFacts
 
 /// <summary>The state of a master's write lease.</summary>
 /// <param name="Right">Whether the master may write.</param>
-/// <param name="RemainingMs">How long it lasts if it is not renewed.</param>
+/// <param name="RemainingMs">The milliseconds for which the lease lasts if it is not renewed.</param>
 /// <param name="Sentinels">How many sentinels grant the lease.</param>
 public sealed record LeaseFacts(WriteRight Right, long RemainingMs, int Sentinels);
 
@@ -169,16 +169,16 @@ public sealed record QuorumFacts(string MemberState)
     /// <summary>The number of quorum members.</summary>
     public int Members { get; init; }
 
-    /// <summary>On a master: how many members are connected.</summary>
+    /// <summary>On a master: how many quorum members are connected.</summary>
     public int? Present { get; init; }
 
-    /// <summary>On a master: whether it answers clients.</summary>
+    /// <summary>On a master with a quorum: whether it serves clients.</summary>
     public bool? IsServing { get; init; }
 
     /// <summary>On a master: the offset that a majority has confirmed.</summary>
     public long? CommittedOffset { get; init; }
 
-    /// <summary>Why the node does not serve or confirm, and what to do about it; null: there is no such reason.</summary>
+    /// <summary>Why the node does not serve clients or confirm writes, and what to do about it; null if there is no problem.</summary>
     public string? Problem { get; init; }
 }
 
@@ -194,7 +194,7 @@ public sealed record ReplicationFacts
     /// <summary>The lease by which a master of a cluster writes; null: none is needed.</summary>
     public LeaseFacts? Lease { get; init; }
 
-    /// <summary>The quorum; null: the shard has none.</summary>
+    /// <summary>The state of the shard's quorum; null if the shard has no quorum.</summary>
     public QuorumFacts? Quorum { get; init; }
 
     /// <summary>The node's cluster id; see <see cref="Slots.ClusterIds"/>.</summary>
@@ -203,31 +203,31 @@ public sealed record ReplicationFacts
     /// <summary>How many backups and copies read the stream. They are not among the replicas.</summary>
     public int Observers { get; init; }
 
-    /// <summary>INFO's word for FAILOVER: <c>no-failover</c>, <c>waiting-for-sync</c> or <c>failover-in-progress</c>.</summary>
+    /// <summary>The state of FAILOVER as INFO shows it: <c>no-failover</c>, <c>waiting-for-sync</c> or <c>failover-in-progress</c>.</summary>
     public string FailoverState { get; init; } = "no-failover";
 
     /// <summary>The replication id: 40 hexadecimal digits.</summary>
     public required string ReplicationId { get; init; }
 
-    /// <summary>The id before the last promotion, 40 zeros if none.</summary>
+    /// <summary>The replication id before the last promotion; 40 zeros if there was none.</summary>
     public string ReplicationId2 { get; init; } = new('0', 40);
 
     /// <summary>The replication offset.</summary>
     public long Offset { get; init; }
 
-    /// <summary>Up to where <see cref="ReplicationId2"/> is valid; -1 if there is none.</summary>
+    /// <summary>The replication offset up to which <see cref="ReplicationId2"/> is valid; -1 if there is no second id.</summary>
     public long SecondOffset { get; init; } = -1;
 
-    /// <summary>Whether there is a backlog.</summary>
+    /// <summary>Whether a replication backlog exists.</summary>
     public bool BacklogActive { get; init; }
 
-    /// <summary>Its configured size in bytes.</summary>
+    /// <summary>The replication backlog's configured size in bytes.</summary>
     public long BacklogSize { get; init; }
 
-    /// <summary>The offset of its first byte; 0 without backlog.</summary>
+    /// <summary>The offset of the replication backlog's first byte; 0 without a backlog.</summary>
     public long BacklogFirstByteOffset { get; init; }
 
-    /// <summary>How many bytes of history it holds.</summary>
+    /// <summary>How many bytes of history the replication backlog holds.</summary>
     public long BacklogHistoryLength { get; init; }
 
     /// <summary>

@@ -9,7 +9,7 @@ public interface IReplicationStream
     /// </summary>
     void Append(ReadOnlySpan<byte> bytes);
 
-    /// <summary>As <see cref="Append"/>, for a command that changes no data: a file does not need it.</summary>
+    /// <summary>Appends a command that changes no data, for replicas only; the append-only file does not need it.</summary>
     void AppendForReplicas(ReadOnlySpan<byte> bytes) => Append(bytes);
 
     /// <summary>

@@ -14,7 +14,7 @@ public interface IServerControl
     /// <summary>Facts about the process that are fixed at startup.</summary>
     ServerFacts Facts { get; }
 
-    /// <summary>The certificates in force.</summary>
+    /// <summary>The TLS certificates currently in use.</summary>
     TlsFacts Certificates => default;
 
     /// <summary>The process's resource usage and network traffic so far.</summary>
@@ -29,19 +29,19 @@ public interface IServerControl
     /// <summary>The state of loading a data set; null when none is being loaded.</summary>
     LoadingFacts? Loading { get; }
 
-    /// <summary>The state of saving.</summary>
+    /// <summary>The state of RDB snapshot saving.</summary>
     PersistenceFacts GetPersistence();
 
-    /// <summary>SAVE or BGSAVE.</summary>
+    /// <summary>Saves an RDB snapshot, for SAVE or BGSAVE.</summary>
     SaveResult Save(SaveKind kind);
 
-    /// <summary>BGSAVE CANCEL. The result is <see cref="SaveResult.Scheduled"/> if the save had not begun.</summary>
+    /// <summary>Cancels a background save, for BGSAVE CANCEL. The result is <see cref="SaveResult.Scheduled"/> if the save had not begun.</summary>
     SaveResult CancelSave() => SaveResult.NothingToCancel;
 
     /// <summary>The state of the append-only file.</summary>
     AofFacts GetAof() => new();
 
-    /// <summary>BGREWRITEAOF.</summary>
+    /// <summary>Starts or schedules a rewrite of the append-only file, for BGREWRITEAOF.</summary>
     SaveResult RewriteAof() => SaveResult.Failed("ERR Can't execute an AOF background rewriting. Please check the server logs for more information.");
 
     /// <summary>
@@ -85,10 +85,10 @@ public interface IServerControl
     /// </summary>
     string? EndSettings() => null;
 
-    /// <summary>CONFIG REWRITE. Returns an error's text, or null.</summary>
+    /// <summary>Writes the current settings to the configuration file, for CONFIG REWRITE. Returns an error's text, or null.</summary>
     string? RewriteConfiguration();
 
-    /// <summary>SHUTDOWN. Returns an error's text, or null when the process will end: the connection gets no reply then.</summary>
+    /// <summary>Shuts the server down, for SHUTDOWN. Returns an error's text, or null if the process will end; the client then gets no reply.</summary>
     string? Shutdown(ShutdownOptions options);
 
     /// <summary>
@@ -145,7 +145,7 @@ public interface IServerControl
 
     /// <summary>Begins to move slots of this master to other shards, one move after the other. Returns why it cannot, or null.</summary>
     /// <param name="moves">The slots, and the shards that get them.</param>
-    /// <param name="joinsWaiting">Whether the moves may be merged with queued ones.</param>
+    /// <param name="joinsWaiting">Whether the slot moves may be merged with moves that are already queued.</param>
     string? MoveSlots(IReadOnlyList<(IReadOnlyList<Slots.SlotRange> Slots, string ShardName)> moves, bool joinsWaiting = false) =>
         "ERR This host moves no slots";
 
@@ -171,22 +171,22 @@ public interface IServerControl
     }
 
     /// <summary>Assigns this node to another shard, or to none, and restarts it.</summary>
-    /// <param name="shardName">The shard; empty: none.</param>
+    /// <param name="shardName">The name of the node's new shard; empty for none.</param>
     /// <param name="nodes">The shard's nodes, the master first.</param>
     void ChangeAssignment(string shardName, IReadOnlyList<Slots.ShardNode> nodes)
     {
     }
 
-    /// <summary>Serves CHECKPOINT; null: this host does not.</summary>
+    /// <summary>The handler of CHECKPOINT; null if this host does not serve the command.</summary>
     ICheckpoints? Checkpoints => null;
 
     /// <summary>The tasks of CLUSTER MIGRATION; null: this host moves no slots.</summary>
     ISlotMigrationTasks? SlotTasks => null;
 
-    /// <summary>The moves of this node, the newest one first.</summary>
+    /// <summary>The slot moves that this node has started, newest first.</summary>
     IReadOnlyList<SlotMoveReport> GetSlotMoves() => [];
 
-    /// <summary>Ends all moves of this node that are not decided yet.</summary>
+    /// <summary>Cancels all of this node's slot moves that are not decided yet.</summary>
     void CancelSlotMoves()
     {
     }
@@ -204,14 +204,14 @@ public interface IServerControl
     /// <summary>Replaces the ACL file. Returns false, and logs the reason, if it cannot be written.</summary>
     bool TryWriteAclFile(string path, string text) => false;
 
-    /// <summary>DEBUG SLEEP: the only time the engine's thread may be put to sleep.</summary>
+    /// <summary>Blocks the engine's thread for DEBUG SLEEP, the only case in which that thread may sleep.</summary>
     void Sleep(TimeSpan time);
 }
 
 /// <summary>Facts about the server process that are fixed at startup.</summary>
 public sealed record ServerFacts
 {
-    /// <summary>The product's own version.</summary>
+    /// <summary>AkkaKv's own version, as opposed to the Redis version that it reports.</summary>
     public string ProductVersion { get; init; } = "0.1.0";
 
     /// <summary>The run id: 40 hexadecimal digits, new at each start.</summary>
@@ -223,7 +223,7 @@ public sealed record ServerFacts
     /// <summary>The port for clients.</summary>
     public required int Port { get; init; }
 
-    /// <summary>The moment of the start, Unix milliseconds.</summary>
+    /// <summary>When the server process started, in Unix milliseconds.</summary>
     public required long StartedAtMs { get; init; }
 
     /// <summary>The operating system, as uname prints name, release and machine.</summary>
@@ -232,7 +232,7 @@ public sealed record ServerFacts
     /// <summary>The build's id, in hexadecimal digits.</summary>
     public string BuildId { get; init; } = "0";
 
-    /// <summary>How the process waits for its sockets.</summary>
+    /// <summary>The name of the API with which the process waits for socket events, for INFO.</summary>
     public string MultiplexingApi { get; init; } = "";
 
     /// <summary>The executable's path.</summary>
@@ -247,26 +247,26 @@ public sealed record ServerFacts
 
 /// <summary>The process's resource usage and network traffic so far.</summary>
 /// <param name="InputBytes">Bytes received from clients and replication.</param>
-/// <param name="OutputBytes">Bytes sent.</param>
+/// <param name="OutputBytes">The bytes sent over the network.</param>
 /// <param name="ResidentBytes">Resident memory of the process.</param>
 /// <param name="ManagedBytes">Memory of the managed heap.</param>
 /// <param name="UserCpuSeconds">Processor time in user mode.</param>
 /// <param name="SystemCpuSeconds">Processor time in the kernel.</param>
-/// <param name="Collections">Garbage collections.</param>
+/// <param name="Collections">The number of garbage collections.</param>
 /// <param name="CollectionPauses">The total time for which garbage collections have stopped all threads.</param>
 /// <param name="Reads">Socket reads that returned data.</param>
-/// <param name="Writes">Sends to sockets.</param>
+/// <param name="Writes">The number of socket writes.</param>
 public readonly record struct ProcessCounters(
     long InputBytes, long OutputBytes, long ResidentBytes, long ManagedBytes, double UserCpuSeconds, double SystemCpuSeconds,
     long Collections = 0, TimeSpan CollectionPauses = default, long Reads = 0, long Writes = 0);
 
 /// <summary>The state of loading a data set.</summary>
 /// <param name="StartedAtMs">When loading began, in Unix milliseconds.</param>
-/// <param name="TotalBytes">The size, 0 when unknown.</param>
+/// <param name="TotalBytes">The size in bytes of the data set being loaded; 0 if unknown.</param>
 /// <param name="LoadedBytes">The bytes loaded so far.</param>
 public sealed record LoadingFacts(long StartedAtMs, long TotalBytes, long LoadedBytes);
 
-/// <summary>The state of saving.</summary>
+/// <summary>The state of RDB snapshot saving.</summary>
 public sealed record PersistenceFacts
 {
     /// <summary>When the data set was last saved, Unix seconds; at first the moment of the start.</summary>
@@ -303,7 +303,7 @@ public sealed record PersistenceFacts
     public long ExpiredKeysAtLoad { get; init; }
 }
 
-/// <summary>How to save.</summary>
+/// <summary>Whether a snapshot is saved in the foreground, in the background or later.</summary>
 public enum SaveKind
 {
     /// <summary>SAVE: runs at once and blocks all clients.</summary>
@@ -319,8 +319,8 @@ public enum SaveKind
     BackgroundOrLater,
 }
 
-/// <summary>The result of a request to save or rewrite.</summary>
-/// <param name="Error">The error's text, with its code, or null.</param>
+/// <summary>The result of a request to save a snapshot or rewrite the AOF.</summary>
+/// <param name="Error">The error reply, including its prefix; null on success.</param>
 /// <param name="IsScheduled">Whether the save will start later.</param>
 public readonly record struct SaveResult(string? Error, bool IsScheduled)
 {
@@ -330,10 +330,10 @@ public readonly record struct SaveResult(string? Error, bool IsScheduled)
     /// <summary>The save will start later.</summary>
     public static SaveResult Scheduled => new(null, true);
 
-    /// <summary>No save runs or is scheduled.</summary>
+    /// <summary>The error for BGSAVE CANCEL when no save is running or scheduled.</summary>
     public static SaveResult NothingToCancel => Failed("ERR Background saving is currently not in progress or scheduled");
 
-    /// <summary>The save was refused or failed with this error.</summary>
+    /// <summary>Creates the result of a save that was refused or has failed.</summary>
     public static SaveResult Failed(string error) => new(error, false);
 }
 
@@ -344,8 +344,8 @@ public readonly record struct SaveResult(string? Error, bool IsScheduled)
 public readonly record struct ReloadOptions(bool Saves, bool Flushes, bool Merges);
 
 /// <summary>The options of SHUTDOWN.</summary>
-/// <param name="Save">Save first; null: if saving is configured.</param>
-/// <param name="Now">Do not wait for lagging replicas.</param>
+/// <param name="Save">Whether to save a snapshot before shutting down; null means only if saving is configured.</param>
+/// <param name="Now">Whether to shut down without waiting for lagging replicas.</param>
 /// <param name="Force">Shut down even if saving fails.</param>
 /// <param name="Abort">Cancel a pending shutdown.</param>
 public sealed record ShutdownOptions(bool? Save, bool Now, bool Force, bool Abort);

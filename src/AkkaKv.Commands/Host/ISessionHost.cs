@@ -23,7 +23,7 @@ public interface ISessionHost
     /// </summary>
     bool HasHungUp => false;
 
-    /// <summary>The sizes that CLIENT LIST shows, in bytes.</summary>
+    /// <summary>The sizes of the connection's buffers that CLIENT LIST shows, in bytes.</summary>
     ConnectionBuffers Buffers { get; }
 
     /// <summary>The socket's file descriptor; -1 if there is none.</summary>
@@ -31,7 +31,7 @@ public interface ISessionHost
 }
 
 /// <summary>The sizes of a connection's buffers, in bytes.</summary>
-/// <param name="Received">Received and not yet executed, the requests that arrived together with the running one included.</param>
-/// <param name="ReceiveFree">Free in the receive buffer.</param>
-/// <param name="Unsent">Queued for sending, beyond what the session's output holds.</param>
+/// <param name="Received">The bytes received and not yet executed, including the requests that arrived together with the running request.</param>
+/// <param name="ReceiveFree">The free bytes in the receive buffer.</param>
+/// <param name="Unsent">The bytes queued for sending, in addition to the session's output buffer.</param>
 public readonly record struct ConnectionBuffers(long Received, long ReceiveFree, long Unsent);

@@ -7,16 +7,16 @@ namespace AkkaKv.Commands.Host;
 /// </remarks>
 public interface IStatusSource
 {
-    /// <summary>The name of the section, and of its only field.</summary>
+    /// <summary>The name of the INFO section for the cluster status, and of its only field.</summary>
     const string Section = "akkakv_status";
 
-    /// <summary>The field's value while there is no recent status.</summary>
+    /// <summary>The value of the INFO status field while there is no recent status.</summary>
     const string Pending = "pending";
 
     /// <summary>The state of this process's certificates and secret files, which sentinels learn from INFO.</summary>
     (bool ExpiresSoon, bool HasReloadFailed) CredentialWarnings => default;
 
-    /// <summary>The text of the section.</summary>
+    /// <summary>The text of the <c>akkakv_status</c> section of INFO.</summary>
     /// <param name="isRedacted">Whether addresses and figures are left out, because the client's login could not be checked.</param>
     string Describe(bool isRedacted);
 }

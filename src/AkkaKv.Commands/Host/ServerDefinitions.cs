@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Host;
 /// </summary>
 public sealed class ServerDefinitions(CommandEngine engine)
 {
-    /// <summary>The passwords of the configuration.</summary>
+    /// <summary>The passwords set in the node's configuration.</summary>
     public ConfiguredPasswords Passwords { get; } = new(engine);
 
     /// <summary>The current users in ACL file format, one line "user NAME rules" each; each character is one byte.</summary>

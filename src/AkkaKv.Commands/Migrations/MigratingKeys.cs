@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Migrations;
 /// The keys that MIGRATE is sending to other servers. Redis blocks the whole server for MIGRATE; here only writes that name such a key wait, so that none is
 /// lost. Changes that do not name their keys (scripts, FLUSHALL, expiry) do not wait; a key changed that way is not removed at the end.
 /// </summary>
-/// <remarks>While nothing migrates, all of this costs one comparison.</remarks>
+/// <remarks>While no MIGRATE is running, checking for migrating keys costs one comparison.</remarks>
 internal sealed class MigratingKeys
 {
     private readonly CommandEngine _engine;
@@ -122,7 +122,7 @@ internal sealed class MigratingKeys
     private static string? FirstError(Migration migration, MigrationResult result) =>
         result.Replies.Count <= migration.Preliminaries ? null : result.Replies.FirstOrDefault(reply => reply.StartsWith('-'));
 
-    /// <summary>Removes the keys that the target has. Returns whether one must stay because it was changed.</summary>
+    /// <summary>Removes the migrated keys that the target has accepted. Returns whether any key must stay because it was changed meanwhile.</summary>
     private bool RemoveArrived(Migration migration, MigrationResult result)
     {
         IReadOnlyList<string> replies = result.Replies;

@@ -18,7 +18,7 @@ public sealed class Migration
         Preliminaries = preliminaries;
     }
 
-    /// <summary>The target server.</summary>
+    /// <summary>The server that MIGRATE sends the keys to.</summary>
     public MigrationTarget Target { get; }
 
     /// <summary>The commands to send: AUTH where it is needed, SELECT, then one RESTORE for each key.</summary>
@@ -33,10 +33,10 @@ public sealed class Migration
     /// <summary>The request to send if the target cannot read hashes with expiring fields; null if there are no such hashes.</summary>
     public ValkeyMigrationRetry? Retry { get; internal init; }
 
-    /// <summary>The database of the keys.</summary>
+    /// <summary>The number of the local database that holds the migrating keys.</summary>
     internal int DatabaseIndex { get; }
 
-    /// <summary>COPY: the keys stay here, too.</summary>
+    /// <summary>Whether the migrated keys also stay on this server (MIGRATE's COPY option).</summary>
     internal bool KeepsKeys { get; }
 
     internal IReadOnlyList<MigratingKey> Keys { get; }
@@ -45,19 +45,19 @@ public sealed class Migration
 /// <summary>
 /// A second request of a migration, with the hashes whose fields expire in Valkey's form. No payload of such a hash suits both Redis and Valkey.
 /// </summary>
-/// <param name="Request">AUTH and SELECT again, then one RESTORE for each of these hashes.</param>
-/// <param name="Replies">For each of them, the index of its reply to the first request.</param>
+/// <param name="Request">The commands of the retry: AUTH and SELECT again, then one RESTORE for each hash with expiring fields.</param>
+/// <param name="Replies">For each retried hash, the index of its reply to the first request.</param>
 public sealed record ValkeyMigrationRetry(byte[] Request, IReadOnlyList<int> Replies);
 
 /// <summary>The target server of a MIGRATE.</summary>
-/// <param name="Host">A name or an address.</param>
-/// <param name="Port">The port.</param>
+/// <param name="Host">The host name or address of MIGRATE's target.</param>
+/// <param name="Port">The port of MIGRATE's target.</param>
 /// <param name="TimeoutMs">The timeout for each step, in milliseconds: connecting, sending a piece, waiting for a reply.</param>
 public sealed record MigrationTarget(string Host, int Port, long TimeoutMs);
 
 /// <summary>The result of a migration.</summary>
-/// <param name="Replies">The first lines of the replies that came, without the line end.</param>
-/// <param name="Failure">Why the remaining replies are missing.</param>
+/// <param name="Replies">The first line of each reply from MIGRATE's target, without the line end.</param>
+/// <param name="Failure">Why the target's remaining replies are missing.</param>
 public sealed record MigrationResult(IReadOnlyList<string> Replies, MigrationFailure Failure);
 
 /// <summary>Why a migration ended early.</summary>
@@ -66,7 +66,7 @@ public enum MigrationFailure
     /// <summary>The migration did not fail.</summary>
     None,
 
-    /// <summary>There is no such host, or it did not answer in time.</summary>
+    /// <summary>The target host does not exist, or did not accept the connection in time.</summary>
     Connecting,
 
     /// <summary>The target refused the connection, closed it or stopped reading.</summary>
@@ -76,11 +76,11 @@ public enum MigrationFailure
     Reading,
 }
 
-/// <summary>A key that migrates.</summary>
+/// <summary>A key that MIGRATE is sending to another server.</summary>
 internal sealed class MigratingKey(byte[] name)
 {
     public byte[] Name { get; } = name;
 
-    /// <summary>Whether a command that does not name its keys changed this one after it was sent, so that the target has an old value.</summary>
+    /// <summary>Whether the migrating key was changed after it was sent, by a command that does not name its keys, so that the target has an old value.</summary>
     public bool IsChanged { get; set; }
 }

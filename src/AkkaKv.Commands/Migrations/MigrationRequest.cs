@@ -15,31 +15,31 @@ internal readonly ref struct MigrationRequest
     private const int FirstOption = 6;
     private const long TimeoutDefaultMs = 1000;
 
-    /// <summary>COPY: the keys stay here.</summary>
+    /// <summary>Whether the migrated keys also stay on this server (the COPY option).</summary>
     public bool Copy { get; private init; }
 
     /// <summary>REPLACE: existing keys on the target are overwritten.</summary>
     public bool Replace { get; private init; }
 
-    /// <summary>The position of the target's user name; 0 without AUTH2.</summary>
+    /// <summary>The argument index of the user name for the target; 0 without AUTH2.</summary>
     public int UserPosition { get; private init; }
 
-    /// <summary>The position of the target's password; 0 without one.</summary>
+    /// <summary>The argument index of the password for the target; 0 if none is given.</summary>
     public int PasswordPosition { get; private init; }
 
-    /// <summary>The position of the first key.</summary>
+    /// <summary>The argument index of the first key to migrate.</summary>
     public int FirstKey { get; private init; }
 
-    /// <summary>How many keys there are.</summary>
+    /// <summary>The number of keys to migrate.</summary>
     public int KeyCount { get; private init; }
 
-    /// <summary>The database of the target.</summary>
+    /// <summary>The number of the destination database on the target server.</summary>
     public long TargetDatabase { get; private init; }
 
-    /// <summary>The target.</summary>
+    /// <summary>The server that MIGRATE sends the keys to.</summary>
     public MigrationTarget Target { get; private init; }
 
-    /// <summary>Parses the arguments; on failure writes the error and returns false.</summary>
+    /// <summary>Parses MIGRATE's arguments; on failure writes the error and returns false.</summary>
     public static bool TryRead(CommandContext context, out MigrationRequest request)
     {
         request = default;

@@ -5,8 +5,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Parameters;
 
 /// <summary>How much memory all clients together may take: bytes, or a share of <c>maxmemory</c>.</summary>
-/// <param name="Bytes">Bytes; 0: no limit, or a share.</param>
-/// <param name="Percent">Percent of <c>maxmemory</c>, 0 to 100; 0: no share.</param>
+/// <param name="Bytes">The memory limit for all clients in bytes; 0 if there is no limit or it is given as a percentage.</param>
+/// <param name="Percent">The memory limit for all clients as a percentage of <c>maxmemory</c>, up to 100; 0 if it is not given as a percentage.</param>
 public readonly record struct ClientMemoryLimit(long Bytes, int Percent)
 {
     /// <summary>Smaller limits are raised to this, as in Redis, so that clients can still connect.</summary>
@@ -42,7 +42,7 @@ public readonly record struct ClientMemoryLimit(long Bytes, int Percent)
         return bytes == 0 ? 0 : Math.Max(bytes, BytesMin);
     }
 
-    /// <summary>As CONFIG GET shows it.</summary>
+    /// <summary>Formats the client memory limit as CONFIG GET shows it.</summary>
     public override string ToString() =>
         Percent > 0 ? string.Create(CultureInfo.InvariantCulture, $"{Percent}%") : Bytes.ToString(CultureInfo.InvariantCulture);
 }

@@ -3,21 +3,21 @@ using System.Globalization;
 namespace AkkaKv.Commands.Parameters;
 
 /// <summary>How much unsent output a class of clients may have.</summary>
-/// <param name="HardBytes">Beyond this the connection is closed at once; 0: no limit.</param>
-/// <param name="SoftBytes">Beyond this for <paramref name="SoftSeconds"/> it is closed; 0: no limit.</param>
+/// <param name="HardBytes">The unsent bytes above which a client's connection is closed at once; 0 for no limit.</param>
+/// <param name="SoftBytes">The unsent bytes above which a client's connection is closed after <paramref name="SoftSeconds"/>; 0 for no limit.</param>
 /// <param name="SoftSeconds">How long the soft limit may be exceeded.</param>
 public readonly record struct ClientOutputLimit(long HardBytes, long SoftBytes, int SoftSeconds);
 
 /// <summary>The <c>client-output-buffer-limit</c> parameter: a limit for each class of clients.</summary>
 public static class ClientOutputLimits
 {
-    /// <summary>Redis's default.</summary>
+    /// <summary>Redis's default value of <c>client-output-buffer-limit</c>.</summary>
     public const string Default = "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60";
 
     /// <summary>Redis's error when the arguments do not come in groups of four.</summary>
     public const string WrongCount = "Wrong number of arguments in buffer limit configuration.";
 
-    /// <summary>In HOCON it is a section, which the gateway's settings read.</summary>
+    /// <summary>The setting type of <c>client-output-buffer-limit</c>. In HOCON the limits are a section, which the gateway's settings read.</summary>
     internal static readonly SettingType<string> Type = new(Parse, text => text);
 
     private static readonly string[] Classes = ["normal", "slave", "pubsub"];

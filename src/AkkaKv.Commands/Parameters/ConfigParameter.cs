@@ -6,13 +6,13 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     /// <summary>The text that CONFIG GET shows instead of a secret.</summary>
     public const string Mask = "********";
 
-    /// <summary>The name in CONFIG and in a redis.conf.</summary>
+    /// <summary>The parameter's name in CONFIG and in a redis.conf.</summary>
     public string Name => name;
 
-    /// <summary>An older name, or that of another server, that is shown and understood too.</summary>
+    /// <summary>A second name for the parameter, from an older version or another server, which CONFIG also shows and accepts.</summary>
     public string? Alias => alias;
 
-    /// <summary>Its path in reference.conf; null if it has none and is set in <c>akkakv.parameters</c> by its name.</summary>
+    /// <summary>The parameter's path in reference.conf; null if it has none and is set by name in <c>akkakv.parameters</c>.</summary>
     public string? Path => path;
 
     /// <summary>Whether CONFIG SET can change the parameter and the change has an effect.</summary>
@@ -24,13 +24,13 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     /// <summary>Whether the parameter has any of these traits.</summary>
     public bool Is(SettingTraits any) => (traits & any) != 0;
 
-    /// <summary>The value as text; CONFIG GET shows it unless it is a secret.</summary>
+    /// <summary>The parameter's value as text; CONFIG GET shows it unless it is a secret.</summary>
     public abstract string Show(ServerSettings settings);
 
-    /// <summary>Validates a value. Returns Redis's error text, or null.</summary>
+    /// <summary>Validates a value for the parameter. Returns Redis's error text, or null.</summary>
     public abstract string? Check(string text);
 
-    /// <summary>Sets the value from text. Returns Redis's error text, or null.</summary>
+    /// <summary>Sets the parameter's value from text. Returns Redis's error text, or null.</summary>
     public abstract string? Change(ServerSettings settings, string text);
 
     /// <summary>Reads the value at <see cref="Path"/> and adds it to the other values, unless the setting's section reads it itself.</summary>
@@ -39,7 +39,7 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     /// <summary>Copies this setting's value into the live settings.</summary>
     internal abstract void Copy(SettingValues from, ServerSettings to);
 
-    /// <summary>Returns an action that restores the present value.</summary>
+    /// <summary>Returns an action that restores the parameter's current value.</summary>
     internal abstract Action Remember(ServerSettings settings);
 }
 
@@ -56,7 +56,7 @@ public sealed class Setting<T> : ConfigParameter
     /// <inheritdoc/>
     public override SettingType Type => _type;
 
-    /// <summary>The engine's default, which is Redis's. On a node, reference.conf overrides it.</summary>
+    /// <summary>The setting's default in the engine, which equals Redis's default. On a node, reference.conf overrides it.</summary>
     internal T Default => _default();
 
     /// <summary>The property of <see cref="ServerSettings"/> that holds the value; null if it has none.</summary>

@@ -7,7 +7,7 @@ public static class ConfigTable
     public static IReadOnlyList<ConfigParameter> All { get; } =
         [.. Setting.Rows.Where(row => !row.Is(SettingTraits.HoconOnly)), .. ParametersWithoutEffect.All, .. NewerParametersWithoutEffect.All];
 
-    /// <summary>The rows that have a path in reference.conf, by that path.</summary>
+    /// <summary>The settings that have a path in reference.conf, indexed by that path.</summary>
     public static IReadOnlyDictionary<string, ConfigParameter> ByPath { get; } = Setting.Rows.Where(row => row.Path is not null)
         .ToDictionary(row => row.Path!, StringComparer.Ordinal);
 
@@ -15,6 +15,6 @@ public static class ConfigTable
         .Concat(All.Where(row => row.Alias is not null).Select(row => (row.Alias!, row)))
         .ToDictionary(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The parameter of that name or alias, in any case; null if there is none.</summary>
+    /// <summary>Finds a CONFIG parameter by name or alias, ignoring case; null if there is none.</summary>
     public static ConfigParameter? Find(string name) => ByName.GetValueOrDefault(name);
 }

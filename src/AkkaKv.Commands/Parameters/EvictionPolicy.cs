@@ -6,24 +6,24 @@ public enum EvictionOrder
     /// <summary>No key is evicted; writes are refused.</summary>
     None,
 
-    /// <summary>The least recently used key first.</summary>
+    /// <summary>The least recently used key is evicted first.</summary>
     LeastRecentlyUsed,
 
-    /// <summary>The least recently modified key first.</summary>
+    /// <summary>The least recently modified key is evicted first.</summary>
     LeastRecentlyModified,
 
-    /// <summary>The least frequently used key first.</summary>
+    /// <summary>The least frequently used key is evicted first.</summary>
     LeastFrequentlyUsed,
 
-    /// <summary>Random keys.</summary>
+    /// <summary>Keys are evicted at random.</summary>
     Random,
 
-    /// <summary>The key that expires next first.</summary>
+    /// <summary>The key with the earliest expiry is evicted first.</summary>
     EarliestExpiry,
 }
 
 /// <summary>One value of <c>maxmemory-policy</c>.</summary>
-/// <param name="Name">Redis's name for it.</param>
+/// <param name="Name">Redis's name for the eviction policy.</param>
 /// <param name="Order">The order in which keys are evicted.</param>
 /// <param name="OnlyExpiring">Whether only keys with an expiry can be evicted.</param>
 public sealed record EvictionPolicy(string Name, EvictionOrder Order, bool OnlyExpiring)
@@ -31,7 +31,7 @@ public sealed record EvictionPolicy(string Name, EvictionOrder Order, bool OnlyE
     /// <summary>Nothing is evicted: the default.</summary>
     public static EvictionPolicy NoEviction { get; } = new("noeviction", EvictionOrder.None, false);
 
-    /// <summary>All policies, in Redis's order.</summary>
+    /// <summary>All eviction policies, in Redis's order.</summary>
     public static IReadOnlyList<EvictionPolicy> All { get; } =
     [
         new("volatile-lru", EvictionOrder.LeastRecentlyUsed, true),
@@ -46,14 +46,14 @@ public sealed record EvictionPolicy(string Name, EvictionOrder Order, bool OnlyE
         NoEviction,
     ];
 
-    /// <summary>Whether entries count how often they are used, instead of remembering when.</summary>
+    /// <summary>Whether the policy is LFU, so that keys record how often they are used instead of when.</summary>
     public bool CountsUses => Order == EvictionOrder.LeastFrequentlyUsed;
 
-    /// <summary>Whether entries remember when they were changed, instead of when they were used.</summary>
+    /// <summary>Whether the policy is LRM, so that keys record when they were changed instead of when they were used.</summary>
     public bool IgnoresReads => Order == EvictionOrder.LeastRecentlyModified;
 
-    /// <summary>The policy of that name.</summary>
-    /// <exception cref="ArgumentException">There is none.</exception>
+    /// <summary>Finds an eviction policy by name.</summary>
+    /// <exception cref="ArgumentException">No eviction policy has the given name.</exception>
     public static EvictionPolicy Named(string name) =>
         All.FirstOrDefault(policy => policy.Name == name) ?? throw new ArgumentException($"There is no policy '{name}'.", nameof(name));
 }

@@ -23,6 +23,6 @@ public static class FilePermissions
         return permissions <= Max && (!isNegative || permissions == 0) ? null : "argument must be between 0 and 777 inclusive";
     }
 
-    /// <summary>The form that <see cref="Parse"/> reads.</summary>
+    /// <summary>Formats file permissions as octal digits, which <see cref="Parse"/> reads.</summary>
     public static string Format(int permissions) => Convert.ToString(permissions, toBase: 8);
 }

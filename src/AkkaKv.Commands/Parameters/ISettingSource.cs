@@ -5,42 +5,42 @@ namespace AkkaKv.Commands.Parameters;
 /// </summary>
 public interface ISettingSource
 {
-    /// <summary>Reports a problem that the caller has found.</summary>
+    /// <summary>Reports a configuration error that the caller has found at a HOCON path.</summary>
     void Report(string path, string message);
 
-    /// <summary>Any text.</summary>
+    /// <summary>Reads a text setting, which may be empty.</summary>
     string Text(string path, string? orElse = null);
 
-    /// <summary>A text that may not be empty.</summary>
+    /// <summary>Reads a text setting that must not be empty.</summary>
     string RequiredText(string path, string what);
 
-    /// <summary>A password, or the content of the file named by PATH-file.</summary>
+    /// <summary>Reads a password setting, or the content of the file that the setting's <c>-file</c> variant names.</summary>
     string Password(string path);
 
-    /// <summary>Addresses to listen on, with one blank between them.</summary>
+    /// <summary>Reads the addresses to listen on, and returns them separated by spaces.</summary>
     string Addresses(string path);
 
-    /// <summary>On or off.</summary>
+    /// <summary>Reads an on/off setting.</summary>
     bool Switch(string path, string? orElse = null);
 
-    /// <summary>A whole number.</summary>
+    /// <summary>Reads an integer setting within the given limits.</summary>
     int Whole(string path, int min, int max, string? orElse = null);
 
-    /// <summary>A TCP port.</summary>
+    /// <summary>Reads a TCP port setting.</summary>
     int Port(string path, bool allowZero = false, string? orElse = null);
 
-    /// <summary>A duration.</summary>
+    /// <summary>Reads a duration setting within the given limits.</summary>
     TimeSpan Duration(string path, TimeSpan min, TimeSpan max, string? orElse = null);
 
-    /// <summary>A size in bytes.</summary>
+    /// <summary>Reads a size setting within the given limits, in bytes.</summary>
     long Bytes(string path, long min, long max, string? orElse = null);
 
-    /// <summary>A size, or a percentage of the container's memory, in bytes.</summary>
+    /// <summary>Reads a memory limit, given as a size or as a percentage of the container's memory, in bytes.</summary>
     long MemoryLimit(string path);
 
-    /// <summary>A size, or a share of the data's limit.</summary>
+    /// <summary>Reads the memory limit for clients, given as a size or as a percentage of maxmemory.</summary>
     ClientMemoryLimit ClientMemory(string path);
 
-    /// <summary>One of the listed words.</summary>
+    /// <summary>Reads a setting that must be one of the listed words, and returns that word's value.</summary>
     T Choice<T>(string path, params (string Word, T Value)[] choices);
 }

@@ -4,80 +4,80 @@ namespace AkkaKv.Commands.Parameters;
 [Flags]
 public enum KeyspaceEvents
 {
-    /// <summary>None.</summary>
+    /// <summary>No keyspace events are published.</summary>
     None = 0,
 
-    /// <summary>K: on <c>__keyspace@db__:key</c>.</summary>
+    /// <summary>Flag K: publish events on <c>__keyspace@db__:key</c>.</summary>
     Keyspace = 1 << 0,
 
-    /// <summary>E: on <c>__keyevent@db__:event</c>.</summary>
+    /// <summary>Flag E: publish events on <c>__keyevent@db__:event</c>.</summary>
     Keyevent = 1 << 1,
 
-    /// <summary>g: commands on keys of any type.</summary>
+    /// <summary>Flag g: keyspace events of commands that work on keys of any type.</summary>
     Generic = 1 << 2,
 
-    /// <summary>$: strings.</summary>
+    /// <summary>Flag $: keyspace events of string commands.</summary>
     String = 1 << 3,
 
-    /// <summary>l: lists.</summary>
+    /// <summary>Flag l: keyspace events of list commands.</summary>
     List = 1 << 4,
 
-    /// <summary>s: sets.</summary>
+    /// <summary>Flag s: keyspace events of set commands.</summary>
     Set = 1 << 5,
 
-    /// <summary>h: hashes.</summary>
+    /// <summary>Flag h: keyspace events of hash commands.</summary>
     Hash = 1 << 6,
 
-    /// <summary>z: sorted sets.</summary>
+    /// <summary>Flag z: keyspace events of sorted set commands.</summary>
     SortedSet = 1 << 7,
 
-    /// <summary>x: expired keys.</summary>
+    /// <summary>Flag x: keyspace events for expired keys.</summary>
     Expired = 1 << 8,
 
-    /// <summary>e: evicted keys.</summary>
+    /// <summary>Flag e: keyspace events for evicted keys.</summary>
     Evicted = 1 << 9,
 
-    /// <summary>t: streams.</summary>
+    /// <summary>Flag t: keyspace events of stream commands.</summary>
     Stream = 1 << 10,
 
-    /// <summary>d: module types.</summary>
+    /// <summary>Flag d: keyspace events of module types.</summary>
     Module = 1 << 11,
 
-    /// <summary>m: reads of missing keys; not part of A.</summary>
+    /// <summary>Flag m: keyspace events for reads of missing keys; not included in flag A.</summary>
     KeyMiss = 1 << 12,
 
-    /// <summary>n: new keys; not part of A.</summary>
+    /// <summary>Flag n: keyspace events for new keys; not included in flag A.</summary>
     NewKey = 1 << 13,
 
-    /// <summary>a: arrays. The letter is accepted, but no such type exists here.</summary>
+    /// <summary>Flag a: keyspace events of arrays. The flag is accepted, but AkkaKv has no array type.</summary>
     Array = 1 << 14,
 
-    /// <summary>o: keys whose value is replaced as a whole; not part of A.</summary>
+    /// <summary>Flag o: keyspace events for keys whose value is replaced as a whole; not included in flag A.</summary>
     Overwritten = 1 << 15,
 
-    /// <summary>c: keys that get a value of another type; not part of A.</summary>
+    /// <summary>Flag c: keyspace events for keys that get a value of another type; not included in flag A.</summary>
     TypeChanged = 1 << 16,
 
-    /// <summary>S: on <c>__subkeyspace@db__:key</c>, with the fields of a hash.</summary>
+    /// <summary>Flag S: publish events on <c>__subkeyspace@db__:key</c>, with the names of the hash fields.</summary>
     Subkeyspace = 1 << 17,
 
-    /// <summary>T: on <c>__subkeyevent@db__:event</c>, with the fields.</summary>
+    /// <summary>Flag T: publish events on <c>__subkeyevent@db__:event</c>, with the names of the hash fields.</summary>
     Subkeyevent = 1 << 18,
 
-    /// <summary>I: on <c>__subkeyspaceitem@db__:key\nfield</c>, once for each field.</summary>
+    /// <summary>Flag I: publish events on <c>__subkeyspaceitem@db__:key\nfield</c>, once for each hash field.</summary>
     SubkeyspaceItem = 1 << 19,
 
-    /// <summary>V: on <c>__subkeyspaceevent@db__:event|key</c>, with the fields.</summary>
+    /// <summary>Flag V: publish events on <c>__subkeyspaceevent@db__:event|key</c>, with the names of the hash fields.</summary>
     SubkeyspaceEvent = 1 << 20,
 
-    /// <summary>The channels that name fields.</summary>
+    /// <summary>All keyspace event channels that name hash fields.</summary>
     FieldChannels = Subkeyspace | Subkeyevent | SubkeyspaceItem | SubkeyspaceEvent,
 
-    /// <summary>A: all of g$lshzxetda.</summary>
+    /// <summary>Flag A: shorthand for the keyspace event flags g$lshzxetda.</summary>
     All = Generic | String | List | Set | Hash | SortedSet | Expired | Evicted | Stream | Module | Array,
 }
 
-/// <summary>The letters of <see cref="KeyspaceEvents"/>.</summary>
+/// <summary>Parses and formats the flag letters of <c>notify-keyspace-events</c>.</summary>
 public static class KeyspaceEventLetters
 {
     private const string InAll = "g$lshzxetda";
@@ -108,7 +108,7 @@ public static class KeyspaceEventLetters
         ['V'] = KeyspaceEvents.SubkeyspaceEvent,
     };
 
-    /// <summary>Reads letters; false when one has no meaning.</summary>
+    /// <summary>Parses the flag letters of <c>notify-keyspace-events</c>; false if a letter is unknown.</summary>
     public static bool TryParse(string letters, out KeyspaceEvents events)
     {
         events = KeyspaceEvents.None;
@@ -125,14 +125,11 @@ public static class KeyspaceEventLetters
         return true;
     }
 
-    /// <summary>The letters as CONFIG GET shows them at redis-version 7.0, where A does not need a.</summary>
+    /// <summary>Formats keyspace event flags as CONFIG GET shows them at redis-version 7.0, where flag A is shown even if flag a is off.</summary>
     public static string Format(KeyspaceEvents events) =>
         ((events | KeyspaceEvents.Array).HasFlag(KeyspaceEvents.All) ? "A" : Select(InAll, events)) + Select("KEmnocSTIV", events);
 
-    /// <summary>
-    /// The letters in Redis 8.8's order. Redis omits n, o and c when A is set. They are kept here, because CONFIG REWRITE and the shard's other nodes use this
-    /// text.
-    /// </summary>
+    /// <summary>Formats keyspace event flags in Redis 8.8's order. Redis omits n, o and c when A is set; AkkaKv keeps them, because CONFIG REWRITE and the shard's other nodes use this text.</summary>
     public static string FormatAsRedis8(KeyspaceEvents events) =>
         (events.HasFlag(KeyspaceEvents.All) ? "A" : Select(InAll, events)) + Select("nocKEmSTIV", events);
 

@@ -7,12 +7,12 @@ namespace AkkaKv.Commands.Parameters;
 /// <summary>The <see cref="ParametersWithoutEffect"/> that Redis 8.8 and Valkey 9.1 have and Redis 7.0 does not.</summary>
 internal static class NewerParametersWithoutEffect
 {
-    /// <summary>valkey-cli asks for it before it moves a slot. A cluster has all databases here, so CONFIG GET shows <c>databases</c> for it.</summary>
+    /// <summary>valkey-cli reads <c>cluster-databases</c> before it moves a slot. An AkkaKv cluster has all databases, so CONFIG GET shows the value of <c>databases</c> for it.</summary>
     public static readonly Setting<int> ClusterDatabases = Row("cluster-databases", Whole(1), 1, Fixed);
 
     public static readonly ConfigParameter[] All =
     [
-        // How Redis and Valkey serve clients, replicate and load. AkkaKv always refuses a damaged file or one of an unknown version.
+        // Parameters for how Redis and Valkey serve clients, replicate and load. AkkaKv always refuses a file that is damaged or has an unknown version.
         Row("active-defrag-cycle-us", Whole(0, 100_000), 500),
         Row("aof-load-corrupt-tail-max-size", Number(0), 0),
         Row("dual-channel-replication-enabled", YesNo, false),
@@ -35,20 +35,20 @@ internal static class NewerParametersWithoutEffect
         Row("repl-rdb-channel", YesNo, true, Hidden),
         Row("replica-full-sync-buffer-limit", Size(0), 0),
 
-        // Logs and crash reports. AkkaKv's log never contains values or command arguments.
+        // Parameters for logs and crash reports. AkkaKv's log never contains values or command arguments.
         Row("debug-context", AnyText, "", Hidden),
         Row("enable-debug-assert", YesNo, false, Fixed | Hidden),
         Row("hide-user-data-from-log", YesNo, false),
         Row("log-format", Word("legacy", "logfmt", "json"), "legacy"),
         Row("log-timestamp-format", Word("legacy", "iso8601", "milliseconds"), "legacy"),
 
-        // Arrays, and the threads of vector sets, whose commands run like any other here.
+        // Parameters for Redis's array type and its vector set threads. In AkkaKv, vector set commands run like any other command.
         Row("array-slice-size", Whole(256, 65536), 4096),
         Row("array-sparse-kmax", Whole(0, 256), 10),
         Row("array-sparse-kmin", Whole(0, 256), 5),
         Row("vset-force-single-threaded-execution", YesNo, false),
 
-        // The cluster bus and slot migration of Redis and Valkey.
+        // Parameters for the cluster bus and slot migration of Redis and Valkey.
         Row("cluster-announce-client-ipv4", AnyText, ""),
         Row("cluster-announce-client-ipv6", AnyText, ""),
         Row("cluster-announce-client-port", PortNumber, 0),
@@ -68,17 +68,17 @@ internal static class NewerParametersWithoutEffect
         Row("cluster-slot-migration-write-pause-timeout", Number(0), 10_000),
         Row("slot-migration-max-failover-repl-bytes", SizeOrMinusOne(), 0),
 
-        // RDMA: only the port turns it on.
+        // Parameters for RDMA. Only rdma-port would turn RDMA on, so it accepts only 0.
         Row("rdma-bind", AnyText, "", SeveralWords),
         Row("rdma-completion-vector", Whole(-1, 1024), -1, Fixed),
         Row("rdma-port", PortNumber, 0, OneValue),
         Row("rdma-rx-size", Whole(64 << 10, 16 << 20), 1 << 20, Fixed),
 
-        // The Lua API available to scripts.
+        // The parameter for which Lua API is available to scripts.
         Row("lua-enable-insecure-api", YesNo, false, OneValue | Hidden, alias: "lua-enable-deprecated-api"),
     ];
 
-    /// <summary>-1 means no limit.</summary>
+    /// <summary>The setting type for a size in bytes, or -1 for no limit.</summary>
     private static SettingType<long> SizeOrMinusOne()
     {
         SettingType<long> size = Size(0);

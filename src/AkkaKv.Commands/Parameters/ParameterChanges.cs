@@ -3,7 +3,7 @@ using AkkaKv.Commands.Sessions;
 namespace AkkaKv.Commands.Parameters;
 
 /// <summary>Why a parameter cannot be set.</summary>
-/// <param name="Name">The parameter, as it was named.</param>
+/// <param name="Name">The parameter's name, as the client spelled it.</param>
 /// <param name="Reason">Redis's error text; null if there is no such parameter.</param>
 public sealed record ParameterProblem(string Name, string? Reason);
 
@@ -12,7 +12,7 @@ internal static class ParameterChanges
 {
     /// <summary>Sets the parameters, and rolls all of them back on failure. Returns the problem, or null.</summary>
     /// <param name="engine">The engine whose settings change.</param>
-    /// <param name="values">The parameters.</param>
+    /// <param name="values">The names and new values of the parameters to set.</param>
     /// <param name="session">The client that sent CONFIG SET.</param>
     public static ParameterProblem? Apply(CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session)
     {
@@ -63,7 +63,7 @@ internal static class ParameterChanges
             return new ParameterProblem(values[^1].Name, problem);
         }
 
-        // Done last, because a rollback of requirepass could not restore passwords that ACL SETUSER gave the default user.
+        // The default user's password is set last, because a rollback of requirepass could not restore passwords that ACL SETUSER gave that user.
         if (parameters.Contains(Setting.RequirePass))
         {
             engine.Access.SetDefaultPassword(engine.Settings.RequirePass);

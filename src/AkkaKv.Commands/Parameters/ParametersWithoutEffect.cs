@@ -31,7 +31,7 @@ internal static class ParametersWithoutEffect
         Row("replica-lazy-flush", YesNo, true, alias: "slave-lazy-flush"),
         Row("sanitize-dump-payload", Word("no", "yes", "clients"), "yes"),
 
-        // The crash reports, warnings and process title of Redis.
+        // Parameters for Redis's crash reports, warnings and process title.
         Row("crash-log-enabled", YesNo, false),
         Row("crash-memcheck-enabled", YesNo, false),
         Row("ignore-warnings", AnyText, "", EmptyIsValue),
@@ -47,7 +47,7 @@ internal static class ParametersWithoutEffect
         Row("cluster-migration-barrier", Whole(0), 1),
         Row("cluster-replica-validity-factor", Whole(0), 10, alias: "cluster-slave-validity-factor"),
 
-        // Aids for Redis's own tests.
+        // Parameters that only Redis's own tests use.
         Row("key-load-delay", Whole(int.MinValue), 0, Hidden),
         Row("loading-process-events-interval-bytes", Number(1024, int.MaxValue), 2 << 20, Hidden),
         Row("rdb-key-save-delay", Whole(int.MinValue), 0, Hidden),

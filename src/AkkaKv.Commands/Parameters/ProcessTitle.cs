@@ -7,7 +7,7 @@ internal static class ProcessTitle
 {
     private const string Wrong = "template format is invalid or contains unknown variables";
 
-    /// <summary>The variables, and whether each is empty when Redis validates a template.</summary>
+    /// <summary>The variables of <c>proc-title-template</c>, and whether each is empty when Redis validates a template.</summary>
     private static readonly Dictionary<string, bool> Variables = new(StringComparer.Ordinal)
     {
         ["title"] = true,
@@ -19,7 +19,7 @@ internal static class ProcessTitle
         ["config-file"] = false,
     };
 
-    /// <summary>Validates a template. Returns Redis's error text, or null.</summary>
+    /// <summary>Validates a value of <c>proc-title-template</c>. Returns Redis's error text, or null.</summary>
     public static string? Check(string template)
     {
         string title = template.Replace("{{", "(", StringComparison.Ordinal);

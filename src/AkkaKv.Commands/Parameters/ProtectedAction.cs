@@ -6,20 +6,20 @@ namespace AkkaKv.Commands.Parameters;
 /// <summary>Which clients may use a feature that can harm the server.</summary>
 public enum ProtectedAction
 {
-    /// <summary>No client.</summary>
+    /// <summary>No client may use the protected feature.</summary>
     No,
 
-    /// <summary>Every client whose ACL user allows it.</summary>
+    /// <summary>Every client may use the protected feature, if its ACL user allows it.</summary>
     Yes,
 
-    /// <summary>Clients of the same machine.</summary>
+    /// <summary>Only clients on the same machine may use the protected feature.</summary>
     Local,
 }
 
-/// <summary>The rule of <see cref="ProtectedAction"/>.</summary>
+/// <summary>Checks clients against a <see cref="ProtectedAction"/> setting.</summary>
 internal static class ProtectedActions
 {
-    /// <summary>Whether the setting allows this client.</summary>
+    /// <summary>Whether the setting allows a client to use the protected feature.</summary>
     public static bool Allows(this ProtectedAction action, ClientSession session) => action switch
     {
         ProtectedAction.Yes => true,

@@ -10,10 +10,10 @@ public readonly record struct SavePoint(long Seconds, long Changes);
 /// <summary>The <c>save</c> parameter: pairs of seconds and changes. Empty disables automatic snapshots.</summary>
 public static class SavePoints
 {
-    /// <summary>Validates the text. Returns Redis's error text, or null.</summary>
+    /// <summary>Validates a value of the <c>save</c> parameter. Returns Redis's error text, or null.</summary>
     public static string? Check(string text) => TryParse(text, out _) ? null : "Invalid save parameters";
 
-    /// <summary>Reads pairs of numbers with spaces between; false if the text is something else.</summary>
+    /// <summary>Parses the <c>save</c> parameter's space-separated pairs of numbers; false if the text is invalid.</summary>
     public static bool TryParse(string text, out IReadOnlyList<SavePoint> points)
     {
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);

@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Parameters;
 /// </summary>
 public sealed class ServerSettings : ISettingValues
 {
-    /// <summary>The values that have no property. Replaced as a whole, so that any thread may read them.</summary>
+    /// <summary>The values of settings that have no property of their own. Replaced as a whole, so that any thread may read them.</summary>
     private volatile SettingValues _others = SettingValues.Defaults;
 
     /// <summary><c>requirepass</c>: the default user's password; empty for none.</summary>
@@ -20,7 +20,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary>The initial users in ACL file format, one line "user NAME rules" each; each character is one byte.</summary>
     public string UserLines { get; init; } = "";
 
-    /// <summary><c>aclfile</c>: where the users are kept; empty: nowhere. Fixed when the server starts.</summary>
+    /// <summary><c>aclfile</c>: the file that stores the ACL users; empty for none. Fixed when the server starts.</summary>
     public string AclFile { get; set; } = "";
 
     /// <summary><c>acllog-max-len</c>: how many refusals ACL LOG keeps.</summary>
@@ -38,19 +38,19 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>rename-command</c>: the commands by the names that clients call them by. Fixed when the server starts.</summary>
     public CommandTable Commands { get; init; } = CommandTable.Default;
 
-    /// <summary><c>redis-version</c>; fixed when the server starts.</summary>
+    /// <summary><c>redis-version</c>: the Redis version that the server reports. Fixed when the server starts.</summary>
     public RedisVersion RedisVersion { get; set; }
 
     /// <summary>Whether replies have the forms of Redis 8.8 instead of those of 7.0.</summary>
     public bool RepliesAsRedis8 => RedisVersion == RedisVersion.Redis88;
 
-    /// <summary><c>databases</c>; fixed when the server starts.</summary>
+    /// <summary><c>databases</c>: the number of databases. Fixed when the server starts.</summary>
     public int Databases { get; set; } = 16;
 
     /// <summary><c>hz</c>: how many times per second the host calls <see cref="Execution.Housekeeping.Cron"/>. Clamped to 1 to 500, as in Redis.</summary>
     public int Hz { get; set => field = Math.Clamp(value, 1, 500); } = 10;
 
-    /// <summary><c>maxclients</c>.</summary>
+    /// <summary><c>maxclients</c>: the maximum number of client connections.</summary>
     public int MaxClients { get; set; } = 10000;
 
     /// <summary><c>timeout</c>: the seconds after which an idle client is disconnected; 0 for never.</summary>
@@ -102,10 +102,10 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>hll-sparse-max-bytes</c>: a sparse HyperLogLog that would become longer is made dense.</summary>
     public long HllSparseMaxBytes { get; set; } = 3000;
 
-    /// <summary><c>replica-read-only</c>.</summary>
+    /// <summary><c>replica-read-only</c>: whether a replica refuses writes from clients.</summary>
     public bool ReplicaReadOnly { get; set; } = true;
 
-    /// <summary><c>replica-serve-stale-data</c>.</summary>
+    /// <summary><c>replica-serve-stale-data</c>: whether a replica serves data while its link to the master is down.</summary>
     public bool ReplicaServeStaleData { get; set; } = true;
 
     /// <summary><c>replica-priority</c>: lower is promoted first, 0 never.</summary>
@@ -114,7 +114,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>cluster-replica-no-failover</c>: this node is never promoted automatically, whatever its priority.</summary>
     public bool IsNeverPromoted { get; set; }
 
-    /// <summary>The priority by which the sentinels choose.</summary>
+    /// <summary>The priority by which the sentinels choose a replica to promote; 0 means never.</summary>
     /// <param name="isInCluster">Whether there are shards; without them the cluster's settings mean nothing, as in Redis.</param>
     public int PromotionPriority(bool isInCluster) => isInCluster && IsNeverPromoted ? 0 : ReplicaPriority;
 
@@ -142,7 +142,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>min-replicas-to-write</c>; 0: writes need no replica.</summary>
     public int MinReplicasToWrite { get; set; }
 
-    /// <summary><c>min-replicas-max-lag</c> in seconds.</summary>
+    /// <summary><c>min-replicas-max-lag</c>: the maximum lag in seconds at which a replica counts for <c>min-replicas-to-write</c>.</summary>
     public int MinReplicasMaxLagSeconds { get; set; } = 10;
 
     /// <summary><c>lazyfree-lazy-expire</c>: expired keys are freed, and propagated, as by UNLINK instead of DEL.</summary>
@@ -160,10 +160,10 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>active-defrag-threshold-upper</c>: the waste, in percent of used memory, at which the effort is highest.</summary>
     public int ActiveDefragThresholdUpper { get; set; } = 100;
 
-    /// <summary><c>active-defrag-cycle-min</c>: percent of the time at the lower threshold.</summary>
+    /// <summary><c>active-defrag-cycle-min</c>: the percentage of time spent on defragmentation at the lower threshold.</summary>
     public int ActiveDefragCycleMin { get; set; } = 1;
 
-    /// <summary><c>active-defrag-cycle-max</c>: percent of the time at the upper threshold.</summary>
+    /// <summary><c>active-defrag-cycle-max</c>: the percentage of time spent on defragmentation at the upper threshold.</summary>
     public int ActiveDefragCycleMax { get; set; } = 25;
 
     /// <summary><c>lazyfree-lazy-eviction</c>: evicted keys are freed, and propagated, as by UNLINK instead of DEL.</summary>
@@ -178,7 +178,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>slowlog-log-slower-than</c> in microseconds; negative: nothing is logged.</summary>
     public long SlowLogSlowerThanMicroseconds { get; set; } = 10000;
 
-    /// <summary><c>slowlog-max-len</c>.</summary>
+    /// <summary><c>slowlog-max-len</c>: the maximum number of slow log entries.</summary>
     public long SlowLogMaxLength { get; set; } = 128;
 
     /// <summary><c>commandlog-request-larger-than</c> in bytes; -1: nothing is logged.</summary>
@@ -205,7 +205,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary>The size limits of compact encodings. Once the engine exists, this is its store's own instance.</summary>
     public EncodingLimits Encodings { get; internal set; } = new();
 
-    /// <summary><c>notify-keyspace-events</c>.</summary>
+    /// <summary><c>notify-keyspace-events</c>: which keyspace events are published.</summary>
     public KeyspaceEvents NotifyKeyspaceEvents
     {
         get;
@@ -237,14 +237,14 @@ public sealed class ServerSettings : ISettingValues
     /// <summary>DEBUG SET-DISABLE-DENY-SCRIPTS: whether scripts may call commands that are not allowed in them.</summary>
     public bool AllowsDeniedInScripts { get; set; }
 
-    /// <summary>The secret by which routers prove themselves; empty: none can. No command shows it.</summary>
+    /// <summary>The secret with which routers authenticate; if it is empty, no router can. No command shows the secret.</summary>
     public RotatingSecret ClusterSecret { get; init; } = new(SecretPair.None);
 
     /// <inheritdoc/>
     public T Get<T>(Setting<T> setting)
         where T : notnull => setting.Property is { } property ? property.Get(this) : _others.Get(setting);
 
-    /// <summary>Changes the value of a row, without a check and without its <see cref="SettingEffects"/>.</summary>
+    /// <summary>Changes a setting's value without validating it or running its <see cref="SettingEffects"/>.</summary>
     public void Set<T>(Setting<T> setting, T value)
         where T : notnull
     {

@@ -16,10 +16,10 @@ namespace AkkaKv.Commands.Parameters;
 /// </remarks>
 public static class Setting
 {
-    /// <summary>Must be declared first, because the rows add themselves to it.</summary>
+    /// <summary>All settings. Must be declared first, because each setting adds itself to this list.</summary>
     internal static readonly List<ConfigParameter> Rows = [];
 
-    // Network and clients.
+    // Settings for the network and clients.
     public static readonly Setting<RedisVersion> ReportedVersion =
         Row("redis-version", OneOf(("7.0", RedisVersion.Redis70), ("8.8", RedisVersion.Redis88)), s => s.RedisVersion, (s, v) => s.RedisVersion = v,
             "akkakv.redis-version", Fixed);
@@ -59,7 +59,7 @@ public static class Setting
         Row("acl-pubsub-default", OneOf(("allchannels", true), ("resetchannels", false)), s => s.AclAllChannelsByDefault,
             (s, v) => s.AclAllChannelsByDefault = v);
 
-    // TLS.
+    // Settings for TLS.
     public static readonly Setting<int> TlsPort = Row("tls-port", PortNumber, 0, "akkakv.gateway.tls-port", Fixed);
     public static readonly Setting<bool> TlsReplication = Row("tls-replication", YesNo, false, "akkakv.replication.tls");
     public static readonly Setting<string> TlsCertFile = Row("tls-cert-file", AnyText, "", "akkakv.tls.cert-file", PerNode);
@@ -79,7 +79,7 @@ public static class Setting
     public static readonly Setting<bool> TlsSessionCaching = Row("tls-session-caching", YesNo, true, "akkakv.tls.session-caching");
     public static readonly Setting<int> TlsReloadSeconds = Row("tls-auto-reload-interval", Whole(0), 0, traits: NoEffect);
 
-    // Data.
+    // Settings for databases, memory limits and keyspace events.
     public static readonly Setting<int> Databases =
         Row("databases", Whole(1) with { Read = (source, path) => source.Whole(path, 1, 16384) }, s => s.Databases, (s, v) => s.Databases = v,
             "akkakv.keyspace.databases", Fixed);
@@ -125,7 +125,7 @@ public static class Setting
     public static readonly Setting<long> TrackingTableMaxKeys = Row(
         "tracking-table-max-keys", Number(0), s => s.TrackingTableMaxKeys, (s, v) => s.TrackingTableMaxKeys = v);
 
-    // Compact encodings.
+    // Settings for the size limits of compact encodings.
     public static readonly Setting<long> HashMaxListpackEntries =
         Row("hash-max-listpack-entries", Number(0), s => s.Encodings.HashMaxListpackEntries, (s, v) => s.Encodings.HashMaxListpackEntries = v,
             alias: "hash-max-ziplist-entries");
@@ -170,14 +170,14 @@ public static class Setting
     public static readonly Setting<int> CuckooExpansion = Row("cf-expansion-factor", Whole(0, FilterLimits.ExpansionMax), 1);
     public static readonly Setting<int> CuckooLayersMax = Row("cf-max-expansions", Whole(1, 65_536), 32);
 
-    // Scripts.
+    // Settings for Lua scripts.
     public static readonly Setting<long> BusyReplyThresholdMs =
         Row("busy-reply-threshold", Number(0), s => s.BusyReplyThresholdMs, (s, v) => s.BusyReplyThresholdMs = v, alias: "lua-time-limit");
     public static readonly Setting<long> ScriptMemoryLimit =
         Row("script-memory-limit", Size(1 << 20), s => s.ScriptMemoryLimit, (s, v) => s.ScriptMemoryLimit = v, "akkakv.keyspace.script-memory-limit",
             Fixed | HoconOnly);
 
-    // Persistence.
+    // Settings for persistence.
     public static readonly Setting<string> Save = Row("save", SavePointList, "", "akkakv.persistence.save", SeveralWords | AlwaysWritten);
     public static readonly Setting<bool> AppendOnly = Row("appendonly", YesNo, false, "akkakv.persistence.appendonly");
     public static readonly Setting<FsyncPolicy> AppendFsync =
@@ -209,7 +209,7 @@ public static class Setting
     public static readonly Setting<string> ShutdownOnSigint = Row("shutdown-on-sigint", ShutdownOnSignal.Type, ShutdownOnSignal.Default, traits: SeveralWords);
     public static readonly Setting<TimeSpan> ShutdownTimeout = Row("shutdown-timeout", Seconds(0), TimeSpan.FromSeconds(10));
 
-    // Replication and the cluster.
+    // Settings for replication and the cluster.
     public static readonly Setting<bool> ReplicaReadOnly =
         Row("replica-read-only", YesNo, s => s.ReplicaReadOnly, (s, v) => s.ReplicaReadOnly = v, "akkakv.replication.read-only", alias: "slave-read-only");
     public static readonly Setting<bool> ReplicaIgnoreMaxMemory =
@@ -269,7 +269,7 @@ public static class Setting
     public static readonly Setting<TimeSpan> QuorumReplyTimeout =
         Row("quorum-reply-timeout", Milliseconds(100, 3_600_000), TimeSpan.FromSeconds(10), "akkakv.replication.quorum.reply-timeout");
 
-    // Logging and monitoring.
+    // Settings for logging and monitoring.
     public static readonly Setting<string> LogLevel = Row("loglevel", LogLevels, "notice", "akkakv.log.level");
     public static readonly Setting<string> LogFile = Row("logfile", AnyText, "", "akkakv.log.file", Fixed | PerNode | EmptyIsValue);
     public static readonly Setting<bool> SyslogEnabled = Row("syslog-enabled", YesNo, false, "akkakv.log.syslog.enabled", Fixed);

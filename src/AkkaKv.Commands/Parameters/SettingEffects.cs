@@ -5,7 +5,7 @@ public sealed class SettingEffects(ServerSettings inForce)
 {
     private readonly Dictionary<ConfigParameter, Func<string?>> _effects = [];
 
-    /// <summary>Registers an action that applies a new value.</summary>
+    /// <summary>Registers an action that applies a setting's new value.</summary>
     public void On<T>(Setting<T> setting, Action<T> apply)
         where T : notnull => OnOrRefuse(setting, value =>
         {
@@ -13,7 +13,7 @@ public sealed class SettingEffects(ServerSettings inForce)
             return null;
         });
 
-    /// <summary>Registers an action that can fail. If it returns an error, CONFIG SET restores the old value.</summary>
+    /// <summary>Registers an action that applies a setting's new value and can fail. If it returns an error, CONFIG SET restores the old value.</summary>
     public void OnOrRefuse<T>(Setting<T> setting, Func<T, string?> apply)
         where T : notnull => _effects.Add(setting, () => apply(inForce.Get(setting)));
 

@@ -23,9 +23,9 @@ public abstract record SettingType
 }
 
 /// <summary>A <see cref="SettingType"/> with its conversions.</summary>
-/// <param name="Parse">From the text of CONFIG SET.</param>
-/// <param name="Show">To the text of CONFIG GET.</param>
-/// <param name="Read">From a path in HOCON; null if the setting's section reads it in a form of its own.</param>
+/// <param name="Parse">Parses a setting's value from the text of CONFIG SET.</param>
+/// <param name="Show">Formats a setting's value for CONFIG GET.</param>
+/// <param name="Read">Reads a setting's value from a HOCON path; null if the setting's section reads it in a format of its own.</param>
 internal sealed record SettingType<T>(SettingParser<T> Parse, Func<T, string> Show, Func<ISettingSource, string, T>? Read = null) : SettingType
 {
     /// <summary>Replaces <see cref="Show"/> at redis-version 8.8; null if the text is the same.</summary>

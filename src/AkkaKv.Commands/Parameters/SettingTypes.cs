@@ -22,7 +22,7 @@ internal static class SettingTypes
 
     public static readonly SettingType<string> SecretText = AnyText with { Read = (source, path) => source.Password(path) };
 
-    /// <summary>Only the configuration takes a percentage. CONFIG SET refuses one, as Redis does.</summary>
+    /// <summary>The setting type of a memory limit. Only the configuration accepts a percentage; CONFIG SET refuses it, as Redis does.</summary>
     public static readonly SettingType<long> MemoryLimit = Size(0) with { Read = (source, path) => source.MemoryLimit(path) };
 
     public static readonly SettingType<string> ZoneName =
@@ -90,7 +90,7 @@ internal static class SettingTypes
     public static readonly SettingType<double[]> Percentiles =
         new(ParsePercentiles, percentiles => string.Join(' ', percentiles.Select(percent => percent.ToString(CultureInfo.InvariantCulture))));
 
-    /// <summary>A number between 0 and 1, exclusive.</summary>
+    /// <summary>The setting type of a probability: a number between 0 and 1, exclusive.</summary>
     public static readonly SettingType<double> Probability = new(
         (text, ref value) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out value) && value is > 0 and < 1
             ? null
@@ -118,7 +118,7 @@ internal static class SettingTypes
     public static readonly SettingType<string> ClientAuth =
         Word("no", "yes", "optional") with { Read = Word("yes", "no", "optional").Read };
 
-    /// <summary>A text validated by a function that returns Redis's error text, or null.</summary>
+    /// <summary>The setting type of a text that is validated by a function, which returns Redis's error text or null.</summary>
     public static SettingType<string> CheckedText(Func<string, string?> check) =>
         new((text, ref value) => check(value = text), text => text, (source, path) => source.Text(path)) { IsQuoted = true };
 
@@ -156,7 +156,7 @@ internal static class SettingTypes
 
     public static SettingType<long> Number(long min, long max = long.MaxValue) => Counted(min, max, number => number, value => value);
 
-    /// <summary>Bytes, with or without a unit. Redis reads the empty text as 0.</summary>
+    /// <summary>The setting type of a size in bytes, with or without a unit. As in Redis, the empty text is 0.</summary>
     public static SettingType<long> Size(long min) => Number(min) with
     {
         Parse = (text, ref value) => MemorySize.TryParse(text.Length > 0 ? text : "0", out value)
@@ -168,7 +168,7 @@ internal static class SettingTypes
 
     public static SettingType<TimeSpan> Milliseconds(int min, int max) => Duration(TimeSpan.TicksPerMillisecond, "ms", min, max, null);
 
-    /// <summary>A duration that CONFIG counts in seconds. HOCON may allow one below the smallest number of seconds.</summary>
+    /// <summary>The setting type of a duration that CONFIG counts in seconds. HOCON may allow a duration shorter than CONFIG's minimum.</summary>
     public static SettingType<TimeSpan> Seconds(int min, int? shortestMs = null) => Duration(TimeSpan.TicksPerSecond, "s", min, int.MaxValue, shortestMs);
 
     public static SettingType<TimeSpan> Minutes(int min) => Duration(TimeSpan.TicksPerMinute, "m", min, int.MaxValue, null);
@@ -181,7 +181,7 @@ internal static class SettingTypes
             ToHocon = text => text + unit,
         };
 
-    /// <summary>A value that CONFIG represents as an integer.</summary>
+    /// <summary>The setting type of a value that CONFIG represents as an integer.</summary>
     private static SettingType<T> Counted<T>(long min, long max, Func<long, T> fromNumber, Func<T, long> toNumber) => new(
         (text, ref value) =>
         {

@@ -18,7 +18,7 @@ public static class ShutdownOnSignal
 
     /// <summary>The shutdown options currently configured for a signal.</summary>
     /// <param name="settings">The server's settings.</param>
-    /// <param name="isInterrupt">SIGINT; else SIGTERM.</param>
+    /// <param name="isInterrupt">True if the signal is SIGINT, false if it is SIGTERM.</param>
     public static ShutdownOptions Of(ServerSettings settings, bool isInterrupt)
     {
         string[] words = WordsFor(settings, isInterrupt);

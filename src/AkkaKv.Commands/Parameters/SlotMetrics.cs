@@ -4,20 +4,20 @@ namespace AkkaKv.Commands.Parameters;
 [Flags]
 public enum SlotMetrics
 {
-    /// <summary>Only keys.</summary>
+    /// <summary>Only the number of keys is collected for each slot.</summary>
     None = 0,
 
-    /// <summary>Processor time.</summary>
+    /// <summary>The processor time of each slot's commands.</summary>
     Cpu = 1,
 
-    /// <summary>Bytes of requests and replies.</summary>
+    /// <summary>The bytes of each slot's requests and replies.</summary>
     Network = 2,
 
-    /// <summary>Memory.</summary>
+    /// <summary>The memory used by each slot's keys.</summary>
     Memory = 4,
 }
 
-/// <summary>The forms of <c>cluster-slot-stats-enabled</c>.</summary>
+/// <summary>Parses and formats the values of <c>cluster-slot-stats-enabled</c>.</summary>
 internal static class SlotMetricsSetting
 {
     private const SlotMetrics All = SlotMetrics.Cpu | SlotMetrics.Network | SlotMetrics.Memory;
@@ -26,7 +26,7 @@ internal static class SlotMetricsSetting
 
     private static readonly SettingType<SlotMetrics> OneWord = SettingTypes.OneOf([("no", SlotMetrics.None), ("yes", All), .. Parts]);
 
-    /// <summary>Several words add up.</summary>
+    /// <summary>The setting type of <c>cluster-slot-stats-enabled</c>. A value may name several metrics, which are combined.</summary>
     public static SettingType<SlotMetrics> Type { get; } = OneWord with { Parse = Parse, Show = Show };
 
     private static string? Parse(string text, ref SlotMetrics value)

@@ -5,10 +5,10 @@ using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Commands.Scripts;
 
-/// <summary>A library of functions.</summary>
-/// <param name="Name">Its name.</param>
+/// <summary>A library of Lua functions, loaded with FUNCTION LOAD.</summary>
+/// <param name="Name">The function library's name.</param>
 /// <param name="Code">The library's source, including the header line.</param>
-/// <param name="Functions">Its functions.</param>
+/// <param name="Functions">The functions that the library registers.</param>
 internal sealed record FunctionLibrary(string Name, byte[] Code, IReadOnlyList<RegisteredFunction> Functions);
 
 /// <summary>The function libraries of FUNCTION LOAD. They share one Lua state, separate from EVAL's and created on first use.</summary>
@@ -24,10 +24,10 @@ internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
     /// <summary>All libraries, by name.</summary>
     public IReadOnlyCollection<FunctionLibrary> All => _libraries.Values;
 
-    /// <summary>How many functions there are.</summary>
+    /// <summary>The number of functions in all libraries.</summary>
     public int FunctionCount => _functions.Count;
 
-    /// <summary>The memory of the sources and entries, in bytes.</summary>
+    /// <summary>The memory of the function libraries' source code and entries, in bytes.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>The memory of the Lua state, in bytes.</summary>
@@ -44,7 +44,7 @@ internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
         }
     }
 
-    /// <summary>The function of that name; null if there is none.</summary>
+    /// <summary>Finds a library function by name; null if there is none.</summary>
     public RegisteredFunction? Find(ReadOnlySpan<byte> name)
     {
         const int nameMax = 256;

@@ -35,13 +35,13 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
     private LuaRuntime? _lua;
     private CachedScript? _foundLast;
 
-    /// <summary>The scripts.</summary>
+    /// <summary>All scripts in the script cache.</summary>
     public IEnumerable<CachedScript> All => _scripts.Values;
 
-    /// <summary>How many scripts there are.</summary>
+    /// <summary>The number of cached scripts.</summary>
     public int Count => _scripts.Count;
 
-    /// <summary>The memory of the sources and entries, in bytes. Compiled code counts in <see cref="LuaMemory"/>.</summary>
+    /// <summary>The memory of the cached scripts' source code and entries, in bytes. Compiled code counts in <see cref="LuaMemory"/>.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>The memory of the Lua state, in bytes.</summary>
@@ -58,10 +58,10 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
         }
     }
 
-    /// <summary>The script with that digest; null if there is none.</summary>
+    /// <summary>Finds a cached script by its SHA-1 digest; null if there is none.</summary>
     public CachedScript? Find(ScriptDigest digest) => _scripts.GetValueOrDefault(digest);
 
-    /// <summary>The script whose digest has these digits; null if there is none.</summary>
+    /// <summary>Finds a cached script by the hexadecimal digits of its SHA-1; null if there is none.</summary>
     public CachedScript? Find(ReadOnlySpan<byte> digits)
     {
         // Cache the last hit: clients tend to repeat a script, and each call looks it up twice.
@@ -73,7 +73,7 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
         return ScriptDigest.TryParse(digits, out ScriptDigest digest) && Find(digest) is { } script ? _foundLast = script : null;
     }
 
-    /// <summary>The script with this text; null if there is none. Comparing with the last one costs far less than a digest.</summary>
+    /// <summary>Finds a cached script by its source; null if there is none. The last script found is compared first, which costs far less than a digest.</summary>
     public CachedScript? FindBySource(ReadOnlySpan<byte> source) =>
         _foundLast is { } last && source.SequenceEqual(last.Source) ? last : _foundLast = Find(ScriptDigest.Of(source));
 

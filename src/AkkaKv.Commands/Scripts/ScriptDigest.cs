@@ -6,10 +6,10 @@ namespace AkkaKv.Commands.Scripts;
 /// <summary>The SHA-1 of a script's source, by which EVALSHA names it.</summary>
 internal readonly record struct ScriptDigest(ulong First, ulong Second, uint Third)
 {
-    /// <summary>How many hexadecimal digits a digest has.</summary>
+    /// <summary>The number of hexadecimal digits in a script's SHA-1 digest.</summary>
     public const int HexLength = 2 * SHA1.HashSizeInBytes;
 
-    /// <summary>The digest of <paramref name="source"/>.</summary>
+    /// <summary>Computes the SHA-1 digest of a script's <paramref name="source"/>.</summary>
     public static ScriptDigest Of(ReadOnlySpan<byte> source)
     {
         Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];
@@ -17,7 +17,7 @@ internal readonly record struct ScriptDigest(ulong First, ulong Second, uint Thi
         return OfBytes(hash);
     }
 
-    /// <summary>Reads 40 hexadecimal digits of either case.</summary>
+    /// <summary>Parses a script's SHA-1 digest from 40 hexadecimal digits of either case.</summary>
     public static bool TryParse(ReadOnlySpan<byte> hex, out ScriptDigest digest)
     {
         Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];
@@ -31,7 +31,7 @@ internal readonly record struct ScriptDigest(ulong First, ulong Second, uint Thi
         return true;
     }
 
-    /// <summary>40 lower-case hexadecimal digits.</summary>
+    /// <summary>Formats the script's SHA-1 digest as 40 lower-case hexadecimal digits.</summary>
     public override string ToString()
     {
         Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];

@@ -25,13 +25,13 @@ internal sealed class ScriptEngine : IDisposable
     /// <summary>The script that runs now.</summary>
     public ScriptRun Running { get; }
 
-    /// <summary>The scripts of EVAL.</summary>
+    /// <summary>The cache of compiled EVAL scripts.</summary>
     public ScriptCache Cache { get; }
 
     /// <summary>The cached scripts that are also sent to the replicas.</summary>
     public SharedScripts Shared { get; }
 
-    /// <summary>The libraries of functions.</summary>
+    /// <summary>The function libraries loaded with FUNCTION LOAD.</summary>
     public FunctionLibraries Functions { get; }
 
     /// <inheritdoc/>
@@ -61,12 +61,12 @@ internal sealed class ScriptEngine : IDisposable
 
     /// <summary>Runs a compiled script or a function and writes the reply.</summary>
     /// <param name="context">The running command, EVAL or FCALL.</param>
-    /// <param name="lua">The Lua state.</param>
+    /// <param name="lua">The Lua state in which the script or function runs.</param>
     /// <param name="reference">The Lua reference to the script or function.</param>
-    /// <param name="name">The name used in error messages.</param>
+    /// <param name="name">The script's digest or the function's name, for error messages.</param>
     /// <param name="flags">The flags that the script declares.</param>
     /// <param name="keyCount">How many keys follow from the fourth argument on.</param>
-    /// <param name="isEval">A script, not a function.</param>
+    /// <param name="isEval">True for an EVAL script, false for a function.</param>
     /// <param name="mayTakeLong">Whether the script can run long enough to need busy-reply-threshold checks.</param>
     public void Run(CommandContext context, LuaRuntime lua, int reference, string name, ScriptFlags flags, int keyCount, bool isEval, bool mayTakeLong)
     {

@@ -80,7 +80,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     /// <summary>The internal session on which the script's commands run.</summary>
     private ClientSession Session => _session ??= new ClientSession(0, this, "lua", "", 0) { IsAuthenticated = true };
 
-    /// <summary>A script or function begins for <paramref name="caller"/>.</summary>
+    /// <summary>Starts the run of a script or function for <paramref name="caller"/>.</summary>
     public void Begin(ClientSession caller, string name, bool isEval, ScriptFlags flags, bool isReadOnly)
     {
         Caller = caller;
@@ -103,7 +103,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
         Start();
     }
 
-    /// <summary>A library begins to register its functions.</summary>
+    /// <summary>Starts the run in which a library registers its functions.</summary>
     public void BeginLoad()
     {
         Caller = null;
@@ -204,12 +204,12 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
 
     void ISessionHost.OutputReady()
     {
-        // The script reads its replies itself.
+        // Does nothing: a script reads the replies to its calls itself.
     }
 
     void ISessionHost.Close(string reason)
     {
-        // There is no connection.
+        // Does nothing, because a script's session has no connection.
     }
 
     private void Start()

@@ -5,12 +5,12 @@ using AkkaKv.Scripting.Runtime;
 namespace AkkaKv.Commands.Scripts;
 
 /// <summary>The optional first line of a script, which declares its engine and flags: <c>#!lua flags=no-writes,allow-oom</c>.</summary>
-/// <param name="Flags">The declared flags; <see cref="ScriptFlags.Compatibility"/> without such a line.</param>
-/// <param name="Length">The line's length in bytes, excluding the line end; 0 without one.</param>
-/// <param name="Error">The error if the line is invalid; otherwise null.</param>
+/// <param name="Flags">The flags that the script declares; <see cref="ScriptFlags.Compatibility"/> if it has no shebang line.</param>
+/// <param name="Length">The shebang line's length in bytes, excluding the line end; 0 if the script has no such line.</param>
+/// <param name="Error">The error if the shebang line is invalid; otherwise null.</param>
 internal readonly record struct Shebang(ScriptFlags Flags, int Length, string? Error)
 {
-    /// <summary>Reads the line of <paramref name="source"/>.</summary>
+    /// <summary>Parses the optional shebang line at the start of a script's <paramref name="source"/>.</summary>
     public static Shebang Read(ReadOnlySpan<byte> source)
     {
         if (!source.StartsWith("#!"u8))

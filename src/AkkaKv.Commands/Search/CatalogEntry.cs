@@ -23,7 +23,7 @@ public sealed class CatalogEntry
         HasGraph = NeedsGraph(definition);
     }
 
-    /// <summary>The index. FT.ALTER, SWAPDB and a load of other data replace it.</summary>
+    /// <summary>The search index itself. FT.ALTER, SWAPDB and loading other data replace it with a new instance.</summary>
     public SearchIndex Index { get; private set; }
 
     /// <summary>The index's definition.</summary>
@@ -32,29 +32,29 @@ public sealed class CatalogEntry
     /// <summary>Whether the index has all its keys.</summary>
     public bool IsBuilt => !_isScanning && _found.IsEmpty;
 
-    /// <summary>About how much of the scan is done, from 0 to 1. It is 1 only at the end.</summary>
+    /// <summary>The approximate fraction of the index's initial key scan that is done, from 0 to 1; exactly 1 only at the end.</summary>
     public double BuiltShare => IsBuilt ? 1 : Math.Min(0.99, (double)_scannedKeys / Math.Max(1, _store[0].Count));
 
-    /// <summary>Whether it has vectors that are linked into a graph in the background.</summary>
+    /// <summary>Whether the index has vectors that are linked into a graph in the background.</summary>
     internal bool HasGraph { get; private set; }
 
-    /// <summary>How many queries it has had.</summary>
+    /// <summary>The number of queries that have run on the index.</summary>
     internal long Queries { get; set; }
 
-    /// <summary>Whether it is in the queue of indexes with background work.</summary>
+    /// <summary>Whether the index is queued for background work.</summary>
     internal bool IsQueued { get; set; }
 
-    /// <summary>Whether it has left the catalog.</summary>
+    /// <summary>Whether the index has been dropped from the catalog.</summary>
     internal bool IsDropped { get; private set; }
 
-    /// <summary>Starts a scan of all keys. The database is not read yet, so its contents may still be replaced.</summary>
+    /// <summary>Starts the scan that adds all existing keys to the index. The database is not read yet, so its contents may still be replaced.</summary>
     internal void BeginScan()
     {
         _found.Clear();
         (_cursor, _scannedKeys, _isScanning) = (0, 0, true);
     }
 
-    /// <summary>Starts again with an empty index.</summary>
+    /// <summary>Replaces the index with an empty index of the given definition.</summary>
     internal void Replace(IndexDefinition definition)
     {
         var empty = new SearchIndex(definition, _store);
@@ -69,8 +69,8 @@ public sealed class CatalogEntry
         Index.Dispose();
     }
 
-    /// <summary>Indexes one key, or finds the next few.</summary>
-    /// <exception cref="OutOfMemoryException">The next step tries the same key again.</exception>
+    /// <summary>Runs one step of the index build: indexes one key, or scans for the next few keys.</summary>
+    /// <exception cref="OutOfMemoryException">Memory ran out while a key was being indexed; the next step retries that key.</exception>
     internal void BuildSome(long nowMs)
     {
         if (!_found.IsEmpty)

@@ -8,7 +8,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>Search commands name no keys, so a user may use an index only with the right to every key that it could have.</summary>
+/// <summary>Checks ACL permissions for search indexes. Search commands name no keys, so a user may use an index only with permission for every key that the index could contain.</summary>
 internal static class IndexAccess
 {
     /// <summary>Throws unless one selector of the session's user allows the command, database 0, and all keys with the index's prefixes.</summary>
@@ -30,13 +30,13 @@ internal static class IndexAccess
         && (selector.Databases?.Contains(0) ?? true)
         && (selector.AllKeys || index.Prefixes.All(prefix => selector.Keys.Exists(keys => keys.Permissions.HasFlag(needed) && Covers(keys.Pattern, prefix))));
 
-    /// <summary>A pattern that ends in a wildcard and matches a prefix matches whatever follows.</summary>
+    /// <summary>Whether an ACL key pattern matches every key with the given prefix: the pattern ends in a wildcard and matches the prefix.</summary>
     private static bool Covers(byte[] pattern, string prefix) =>
         pattern is [.., (byte)'*']
         && GlobPattern.IsMatch(pattern, Encoding.Latin1.GetBytes(prefix))
         && EndsInWildcard(pattern);
 
-    /// <summary>Whether the last star is neither escaped nor in brackets.</summary>
+    /// <summary>Whether a pattern ends in a star that is neither escaped nor in brackets.</summary>
     private static bool EndsInWildcard(byte[] pattern)
     {
         bool isInSet = false;

@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Search;
 /// <summary>The search indexes of a server, by their names and aliases. Changes that are refused throw a <see cref="SearchException"/>.</summary>
 public sealed class IndexCatalog : IDisposable
 {
-    /// <summary>The most indexes of a server, and the most aliases.</summary>
+    /// <summary>The maximum number of search indexes on a server, and also of aliases.</summary>
     public const int CountMax = 10_000;
 
     // The managed objects and buffers of an index, measured with one TEXT field.
@@ -27,13 +27,13 @@ public sealed class IndexCatalog : IDisposable
         Cursors = new CursorTable(randomSeed);
     }
 
-    /// <summary>The indexes, in the order of their names.</summary>
+    /// <summary>All search indexes, sorted by name.</summary>
     public IReadOnlyCollection<CatalogEntry> All => _byName.Values;
 
-    /// <summary>For an engine that only replays a file: its indexes stay empty, because the engine that adopts the data builds its own.</summary>
+    /// <summary>Whether indexes keep only their definitions and stay empty. Set for an engine that only replays a file, because the engine that adopts the data builds its own indexes.</summary>
     public bool KeepsOnlyDefinitions { get; set; }
 
-    /// <summary>What indexes and cursors hold outside of the store's memory.</summary>
+    /// <summary>The managed memory that search indexes and cursors use outside the store, in bytes.</summary>
     internal long ManagedBytes => (_byName.Count * IndexOverheadBytes) + Cursors.BytesHeld;
 
     internal IndexUpdates Updates { get; }
@@ -54,7 +54,7 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>
     /// Replaces the indexes with those from <see cref="GetDefinitionRequests"/> of another server or a file. An index whose definition is unchanged is kept.
     /// </summary>
-    /// <returns>For each request that was left out, the index's name and why.</returns>
+    /// <returns>For each index definition that was skipped, the index's name and the reason.</returns>
     public IReadOnlyList<string> ReplaceDefinitions(IReadOnlyList<byte[][]> requests)
     {
         var problems = new List<string>();
@@ -100,7 +100,7 @@ public sealed class IndexCatalog : IDisposable
         }
     }
 
-    /// <summary>Frees the indexes.</summary>
+    /// <summary>Frees all search indexes.</summary>
     public void Dispose() => DropAll();
 
     /// <summary>Whether two definitions index the same keys in the same way.</summary>
@@ -145,7 +145,7 @@ public sealed class IndexCatalog : IDisposable
         Scan(entry);
     }
 
-    /// <summary>All keys of a database are about to be exchanged or removed.</summary>
+    /// <summary>Notifies the search indexes that all keys of a database are about to be exchanged or removed.</summary>
     internal void AllKeysChanged(Database database)
     {
         if (database.Index != 0)

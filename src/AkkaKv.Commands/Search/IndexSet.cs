@@ -20,26 +20,24 @@ public sealed class IndexSet
         ImmutableSortedDictionary<string, IndexDefinition> indexes, ImmutableSortedDictionary<string, string> aliases, ImmutableList<string> losses) =>
         (_indexes, _aliases, Losses) = (indexes, aliases, losses);
 
-    /// <summary>No index.</summary>
+    /// <summary>The set with no search indexes.</summary>
     public static IndexSet Empty { get; } =
         new(ImmutableSortedDictionary.Create<string, IndexDefinition>(StringComparer.Ordinal),
             ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal), []);
 
-    /// <summary>The number of indexes.</summary>
+    /// <summary>The number of search indexes in the set.</summary>
     public int Count => _indexes.Count;
 
     /// <summary>A message for each definition or command from another server that could not be applied, up to a hundred.</summary>
     public ImmutableList<string> Losses { get; }
 
-    /// <summary>As <see cref="IndexCatalog.GetDefinitionRequests"/>. Equal sets have equal requests.</summary>
+    /// <summary>The FT.CREATE and FT.ALIASADD requests that define the set's indexes, as in <see cref="IndexCatalog.GetDefinitionRequests"/>. Equal sets have equal requests.</summary>
     public IReadOnlyList<byte[][]> Requests => field ??= ChangesFrom(Empty);
 
     internal IEnumerable<IndexDefinition> Definitions => _indexes.Values;
 
     /// <summary>The indexes of an RDB file. An unsupported Redis definition becomes one of the <see cref="Losses"/>.</summary>
-    /// <exception cref="NotSupportedException">
-    /// A definition of ours is not supported, so a later release has written it. Leaving it out would lose an acknowledged write.
-    /// </exception>
+    /// <exception cref="NotSupportedException">An index definition written by AkkaKv is not supported, so a later release wrote it. Leaving it out would lose an acknowledged write.</exception>
     public static IndexSet Of(SavedIndexes saved)
     {
         IndexSet set = saved.Losses.Aggregate(Empty, (all, loss) => all.WithLoss(loss));
@@ -54,11 +52,11 @@ public sealed class IndexSet
         }
     }
 
-    /// <summary>The set that <see cref="Requests"/> make.</summary>
-    /// <exception cref="SearchException">A request is rejected.</exception>
+    /// <summary>Builds an index set from requests such as those in <see cref="Requests"/>.</summary>
+    /// <exception cref="SearchException">A request that defines an index or alias is rejected.</exception>
     public static IndexSet Of(IEnumerable<byte[][]> requests) => requests.Aggregate(Empty, (all, request) => all.Apply(new OwnedArguments(request).View));
 
-    /// <summary>The set after a search command that a master has executed. One that is not supported becomes one of the <see cref="Losses"/>.</summary>
+    /// <summary>The index set after a search command that a master has executed. An unsupported command is recorded in <see cref="Losses"/>.</summary>
     public IndexSet After(in Arguments command)
     {
         try
@@ -71,7 +69,7 @@ public sealed class IndexSet
         }
     }
 
-    /// <summary>Where a name is in both, this set's index or alias is kept.</summary>
+    /// <summary>Merges two index sets. If both have an index or alias of the same name, this set's is kept.</summary>
     public IndexSet Union(IndexSet other)
     {
         ImmutableSortedDictionary<string, IndexDefinition> indexes = _indexes.AddRange(other._indexes.Where(index => !Has(index.Key)));
@@ -79,7 +77,7 @@ public sealed class IndexSet
         return other.Losses.Aggregate(new IndexSet(indexes, _aliases.AddRange(aliases), Losses), (all, loss) => all.WithLoss(loss));
     }
 
-    /// <summary>The requests that turn another set into this one. Indexes that are equal in both are untouched.</summary>
+    /// <summary>The requests that turn another index set into this set. Indexes that are equal in both are untouched.</summary>
     public List<byte[][]> ChangesFrom(IndexSet before)
     {
         HashSet<string> kept = [.. Definitions.Where(before.HasEqual).Select(index => index.Name)];
@@ -93,7 +91,7 @@ public sealed class IndexSet
         ];
     }
 
-    /// <summary>One repeatable command that gives a server these indexes, and rebuilds none that it has already.</summary>
+    /// <summary>One repeatable command that gives a server the set's indexes, without rebuilding those that the server already has.</summary>
     public OwnedArguments ToCommand(bool keepsOthers) =>
         new("FT._RESTORE"u8.ToArray(), IndexPayload.Create(Requests), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
 
@@ -123,7 +121,7 @@ public sealed class IndexSet
     private IndexDefinition Find(string name) =>
         _indexes.GetValueOrDefault(name) ?? throw new SearchException($"Unknown index name {IncompatibleKey.Quote(Encoding.Latin1.GetBytes(name))}");
 
-    /// <summary>A server that gets the definition later than the keys has to index them all.</summary>
+    /// <summary>Adds an index definition without SKIPINITIALSCAN, because a server that gets the definition after the keys must index them all.</summary>
     private IndexSet With(IndexDefinition definition) => new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, Losses);
 
     private IndexSet WithAlias(string alias, string index) =>

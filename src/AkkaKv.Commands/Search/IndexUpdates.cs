@@ -8,7 +8,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
 {
     private readonly Dictionary<byte[], List<CatalogEntry>> _byPrefix = new(ByteKeyComparer.Instance);
 
-    // How many prefixes have each length. A key costs one lookup for each length, however many indexes there are.
+    // The number of index key prefixes of each length. A changed key costs one lookup per length, however many indexes there are.
     private readonly SortedList<int, int> _prefixLengths = [];
     private readonly KeyQueue _changed = new();
     private readonly Queue<CatalogEntry> _withWork = new();
@@ -16,7 +16,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
     /// <summary>Whether keys have changed since the last <see cref="Apply"/>.</summary>
     public bool HasChanges { get; private set; }
 
-    /// <summary>Whether any index follows the keys.</summary>
+    /// <summary>Whether any search index must be notified of key changes.</summary>
     public bool IsWatching { get; private set; }
 
     public void Watch(CatalogEntry entry)
@@ -104,7 +104,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
         }
     }
 
-    /// <summary>One step of one index's background work; false if there is none.</summary>
+    /// <summary>Runs one step of one index's background work; false if there is no work.</summary>
     public bool WorkSome(long nowMs)
     {
         if (!_withWork.TryDequeue(out CatalogEntry? entry))
@@ -123,7 +123,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
 
     private static IEnumerable<byte[]> PrefixesOf(CatalogEntry entry) => entry.Definition.Prefixes.Distinct().Select(Encoding.Latin1.GetBytes);
 
-    /// <summary>Does one step and returns whether more is due. If memory runs out, the work pauses until the cron schedules it again.</summary>
+    /// <summary>Runs one step of an index's background work and returns whether more is due. If memory runs out, the work pauses until the cron schedules it again.</summary>
     private static bool TryWork(CatalogEntry entry, long nowMs)
     {
         try
@@ -142,7 +142,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
         }
     }
 
-    /// <summary>The write has happened and must be answered and propagated, whatever becomes of the index.</summary>
+    /// <summary>Reindexes a changed key. The write has already happened, and must be answered and propagated even if indexing fails.</summary>
     private void Refresh(CatalogEntry entry, ReadOnlySpan<byte> key, long nowMs)
     {
         try
@@ -151,7 +151,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
         }
         catch (OutOfMemoryException)
         {
-            // Queries wait for the scan, so none of them misses the key.
+            // Rescan all keys. Queries wait for the scan, so no query misses the key that could not be indexed.
             entry.BeginScan();
         }
         catch (Exception e)

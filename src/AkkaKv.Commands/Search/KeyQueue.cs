@@ -13,7 +13,7 @@ internal sealed class KeyQueue
 
     public bool IsEmpty => _start == _end;
 
-    /// <summary>Valid until the queue changes.</summary>
+    /// <summary>The oldest key name in the queue; valid until the queue changes.</summary>
     public ReadOnlySpan<byte> First => _bytes.AsSpan(_start + sizeof(int), BinaryPrimitives.ReadInt32LittleEndian(_bytes.AsSpan(_start)));
 
     public void Add(ReadOnlySpan<byte> key)

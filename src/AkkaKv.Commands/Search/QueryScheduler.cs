@@ -6,13 +6,10 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>
-/// Runs queries. One that is not done after its first slice leaves its session waiting, and takes turns with the others as a job of
-/// <see cref="Execution.BackgroundWork"/>.
-/// </summary>
+/// <summary>Runs search queries. A query that is not done after its first time slice blocks its session, and takes turns with other queries as a job of <see cref="Execution.BackgroundWork"/>.</summary>
 internal sealed class QueryScheduler(CommandEngine engine)
 {
-    /// <summary>The maximum of queries that run interleaved. Further ones wait unstarted, so that their memory does not add up.</summary>
+    /// <summary>The maximum number of queries that run interleaved. Further queries wait unstarted, so that their memory does not add up.</summary>
     public const int RunningMax = 32;
 
     // Running queries may hold a quarter of maxmemory, within these bounds, and so may cursors.
@@ -27,16 +24,14 @@ internal sealed class QueryScheduler(CommandEngine engine)
     private readonly LinkedList<ClientSession> _queued = [];
     private bool _hasFinished;
 
-    /// <summary>The rows and groups of all running queries. They are outside of maxmemory, so that a query evicts no keys.</summary>
+    /// <summary>The memory for the rows and groups of all running queries. It does not count towards maxmemory, so that a query evicts no keys.</summary>
     public QueryMemory Memory { get; } = new();
 
-    /// <summary>
-    /// Answers the running command by a query's steps, now or later. In a transaction or a script nothing else may run, so there it takes all steps at once.
-    /// </summary>
-    /// <param name="context">The command.</param>
+    /// <summary>Runs a query's steps to answer the running command, now or later. In a transaction or script nothing else may run, so all steps run at once there.</summary>
+    /// <param name="context">The context of the search command.</param>
     /// <param name="entry">The index that must be complete before the first step; null if none is read.</param>
-    /// <param name="timeoutMs">0 for no limit; null for the server's setting.</param>
-    /// <param name="steps">The work. It must not use <paramref name="context"/>, which belongs to other commands by then.</param>
+    /// <param name="timeoutMs">The query's timeout in milliseconds; 0 for no limit, null for the server's setting.</param>
+    /// <param name="steps">The query's steps. They must not use <paramref name="context"/>, which may belong to another command by the time they run.</param>
     public void Run(CommandContext context, CatalogEntry? entry, long? timeoutMs, QuerySteps steps)
     {
         engine.Indexes.Updates.Apply(context.NowMs);
@@ -81,7 +76,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     /// <summary>The scope of a query that searches all slots.</summary>
     public QueryScope ScopeOf(ReplyWriter reply, long nowMs) => new() { NowMs = nowMs, Reply = reply, Memory = Memory };
 
-    /// <summary>One step of one query; false if there is none.</summary>
+    /// <summary>Runs one step of one pending query; false if no query is pending.</summary>
     public bool RunSome(long nowMs)
     {
         if (_running.First is not { } turn)
@@ -116,7 +111,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         return hasFinished;
     }
 
-    /// <summary>Call before an index is freed. Its queries release it and restart on its replacement.</summary>
+    /// <summary>Makes an index's running queries release it and restart on its replacement. Call before the index is freed.</summary>
     public void Restart(CatalogEntry entry)
     {
         foreach (RunningQuery query in _running.Select(QueryOf).Where(query => query.Entry == entry))
@@ -125,7 +120,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         }
     }
 
-    /// <summary>The client sends no more. It may still read, as <c>nc</c> does, or it may be gone, so its query gets one more second.</summary>
+    /// <summary>Gives a query one more second after its client has stopped sending. The client may still read, as <c>nc</c> does, or it may be gone.</summary>
     public void HangUp(BlockedByQuery blocked) =>
         blocked.Query.DeadlineNanoseconds = Math.Min(blocked.Query.DeadlineNanoseconds, engine.Server.TimestampNanoseconds + HungUpNanoseconds);
 

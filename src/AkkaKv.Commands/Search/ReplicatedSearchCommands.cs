@@ -14,7 +14,7 @@ public sealed class ReplicatedSearchCommands
 {
     internal const string NotServed = "The command is not served";
 
-    /// <summary>Limits the log lines, because FT.SUGADD may come for any number of keys.</summary>
+    /// <summary>The maximum number of log lines about skipped search commands, because FT.SUGADD may come for any number of keys.</summary>
     private const int LinesMax = 1_000;
 
     private readonly CommandEngine _engine;
@@ -22,12 +22,10 @@ public sealed class ReplicatedSearchCommands
 
     internal ReplicatedSearchCommands(CommandEngine engine) => _engine = engine;
 
-    /// <summary>Whether a command with this name is one of a search module.</summary>
+    /// <summary>Whether a command name belongs to a search module.</summary>
     public static bool IsCommand(ReadOnlySpan<byte> name) => name is [(byte)'_', .. var rest] ? HasPrefix(rest) : HasPrefix(name);
 
-    /// <summary>
-    /// The sentence for a command that a master has executed and this server has not. It names the command's index, alias, dictionary or key.
-    /// </summary>
+    /// <summary>The log message for a search command that a master has executed and this server has skipped. It names the command's index, alias, dictionary or key.</summary>
     internal static string DescribeLoss(in Arguments command, string reason) =>
         $"The search command {IncompatibleKey.Quote(command[0])} for {IncompatibleKey.Quote(command.Count > 1 ? command[1] : [])} is left out: "
             + $"{reason.ReplaceLineEndings(" ")}";

@@ -6,14 +6,14 @@ using AkkaKv.Search.Execution;
 namespace AkkaKv.Commands.Search;
 
 /// <summary>Creates the steps of a query. Called when its index is complete, and again if the index is replaced meanwhile.</summary>
-/// <param name="reply">Where the reply goes; it is empty at each start.</param>
-/// <param name="nowMs">Unix milliseconds.</param>
+/// <param name="reply">The writer for the query's reply; it is empty each time the query starts.</param>
+/// <param name="nowMs">The current time in Unix milliseconds.</param>
 internal delegate IEnumerable<WorkStep> QuerySteps(ReplyWriter reply, long nowMs);
 
 /// <summary>A query in progress: it waits for its index, runs its steps, and buffers its reply until that is complete.</summary>
-/// <param name="entry">The index that it reads; null if it reads none.</param>
-/// <param name="steps">Its work.</param>
-/// <param name="client">The client's reply.</param>
+/// <param name="entry">The index that the query reads; null if it reads no index.</param>
+/// <param name="steps">Creates the query's steps.</param>
+/// <param name="client">The writer for the reply to the query's client.</param>
 internal sealed class RunningQuery(CatalogEntry? entry, QuerySteps steps, ReplyWriter client)
 {
     private const string TimeoutError = "Timeout limit was reached";
@@ -23,10 +23,10 @@ internal sealed class RunningQuery(CatalogEntry? entry, QuerySteps steps, ReplyW
 
     public CatalogEntry? Entry => entry;
 
-    /// <summary>When it fails, by the monotonic clock.</summary>
+    /// <summary>When the query times out, in nanoseconds of the monotonic clock.</summary>
     public required long DeadlineNanoseconds { get; set; }
 
-    /// <summary>Takes one step. True if the client has its reply now, which may be an error.</summary>
+    /// <summary>Runs one step of the query. Returns true once the client has its reply, which may be an error.</summary>
     public bool Advance(long nowMs)
     {
         try
@@ -64,7 +64,7 @@ internal sealed class RunningQuery(CatalogEntry? entry, QuerySteps steps, ReplyW
         ? string.Create(CultureInfo.InvariantCulture, $"{TimeoutError}: the index is still being built ({(int)(entry.BuiltShare * 100)} % done)")
         : TimeoutError);
 
-    /// <summary>Frees what the steps hold. A further step starts from the beginning.</summary>
+    /// <summary>Frees the resources of the query's steps. The next step restarts the query from the beginning.</summary>
     public void Reset()
     {
         _steps?.Dispose();

@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Sessions;
 /// <summary>Why a session waits.</summary>
 public abstract record BlockedState
 {
-    /// <summary>Unix milliseconds at which waiting ends; <see cref="long.MaxValue"/>: never.</summary>
+    /// <summary>When the blocked session times out, in Unix milliseconds; <see cref="long.MaxValue"/> for never.</summary>
     public required long DeadlineMs { get; set; }
 
     /// <summary>Whether CLIENT UNBLOCK may end the wait.</summary>
@@ -22,30 +22,30 @@ public abstract record HeldBackRequest(OwnedArguments Request) : BlockedState
     public override bool CanBeUnblocked => false;
 }
 
-/// <summary>Held back by CLIENT PAUSE.</summary>
+/// <summary>A request that is held back by CLIENT PAUSE.</summary>
 public sealed record BlockedByPause(OwnedArguments Request) : HeldBackRequest(Request);
 
-/// <summary>Held back because it would change a key that migrates.</summary>
+/// <summary>A request that is held back because it would change a key that MIGRATE is sending.</summary>
 public sealed record BlockedByMigration(OwnedArguments Request) : HeldBackRequest(Request);
 
-/// <summary>Held until the owner of its keys' slots is decided.</summary>
+/// <summary>A request that is held until the owner of its keys' slots is decided.</summary>
 public sealed record BlockedByMove(OwnedArguments Request) : HeldBackRequest(Request);
 
-/// <summary>Waiting for the new master's reply to a forwarded request.</summary>
+/// <summary>The state of a session that waits for the new master's reply to a forwarded request.</summary>
 public sealed record BlockedBySuccessor(Execution.SuccessorRequest Request) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;
 }
 
-/// <summary>MIGRATE: until the target has answered.</summary>
+/// <summary>The state of a session that is blocked in MIGRATE until the target server has replied.</summary>
 public sealed record BlockedOnMigrateTarget(Migrations.Migration Migration) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;
 }
 
-/// <summary>WAIT: until <paramref name="Replicas"/> replicas have acknowledged <paramref name="Offset"/>.</summary>
+/// <summary>The state of a session that is blocked in WAIT until <paramref name="Replicas"/> replicas have acknowledged <paramref name="Offset"/>.</summary>
 public sealed record BlockedForReplicas(int Replicas, long Offset) : BlockedState;
 
 /// <summary>
@@ -53,6 +53,6 @@ public sealed record BlockedForReplicas(int Replicas, long Offset) : BlockedStat
 /// </summary>
 /// <param name="Local">Whether to wait for the local fsync.</param>
 /// <param name="Replicas">How many replicas to wait for.</param>
-/// <param name="FileOffset">The position in the local append-only file.</param>
-/// <param name="Offset">The replication offset.</param>
+/// <param name="FileOffset">The position up to which the local append-only file must be fsynced.</param>
+/// <param name="Offset">The replication offset up to which the replicas must have fsynced.</param>
 public sealed record BlockedForFsync(bool Local, int Replicas, long FileOffset, long Offset) : BlockedState;

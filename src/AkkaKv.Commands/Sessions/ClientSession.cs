@@ -9,10 +9,10 @@ namespace AkkaKv.Commands.Sessions;
 /// <summary>What a connection is used for.</summary>
 public enum SessionKind
 {
-    /// <summary>A client.</summary>
+    /// <summary>The connection belongs to an ordinary client.</summary>
     Normal,
 
-    /// <summary>A replica of this server.</summary>
+    /// <summary>The connection belongs to a replica of this server.</summary>
     Replica,
 
     /// <summary>The link from this server's master. Its commands bypass most checks for clients and get no replies.</summary>
@@ -22,10 +22,10 @@ public enum SessionKind
 /// <summary>Whether a connection gets replies (CLIENT REPLY).</summary>
 public enum ReplyMode
 {
-    /// <summary>Replies are sent.</summary>
+    /// <summary>Replies are sent to the client (CLIENT REPLY ON).</summary>
     On,
 
-    /// <summary>Replies are suppressed.</summary>
+    /// <summary>All replies to the client are suppressed (CLIENT REPLY OFF).</summary>
     Off,
 
     /// <summary>The next command's reply is suppressed.</summary>
@@ -52,7 +52,7 @@ public sealed class ClientSession
     /// <summary>Fires when a session whose command answered <see cref="ExecutionResult.Blocked"/> may go on. Its output has been written.</summary>
     public event Action<ClientSession>? Unblocked;
 
-    /// <summary>A number that is never used again while the process runs. A router's clients have numbers that the router gives them.</summary>
+    /// <summary>The client id, which is never reused while the process runs. A router's clients have ids that the router assigns.</summary>
     public long Id { get; internal set; }
 
     /// <summary>Whether a router opened this connection for its clients (CLIENT ROUTED). Only a master may serve it.</summary>
@@ -92,7 +92,7 @@ public sealed class ClientSession
         Name.StartsWith("sentinel-", StringComparison.Ordinal)
             && (Name.EndsWith("-cmd", StringComparison.Ordinal) || Name.EndsWith("-pubsub", StringComparison.Ordinal));
 
-    /// <summary>The owner of the connection.</summary>
+    /// <summary>The host object that owns the connection: it sends the session's output and closes the socket.</summary>
     public ISessionHost Host { get; }
 
     /// <summary>The client's address, <c>ip:port</c>, or <c>path:0</c> with <see cref="IsUnix"/>.</summary>
@@ -104,16 +104,16 @@ public sealed class ClientSession
     /// <summary>Whether the client is connected through a Unix socket, and so is local.</summary>
     public bool IsUnix { get; set; }
 
-    /// <summary>Unix milliseconds of the connection's start.</summary>
+    /// <summary>When the connection was opened, in Unix milliseconds.</summary>
     public long CreatedAtMs { get; internal set; }
 
-    /// <summary>Unix milliseconds of the last request.</summary>
+    /// <summary>When the client's last request arrived, in Unix milliseconds.</summary>
     public long LastInteractionMs { get; set; }
 
     /// <summary>Replies and messages that the host has to send.</summary>
     public OutputBuffer Output { get; }
 
-    /// <summary>Writes into <see cref="Output"/>.</summary>
+    /// <summary>The writer that encodes the session's replies into <see cref="Output"/>.</summary>
     public ReplyWriter Reply { get; }
 
     /// <summary>What the connection is used for.</summary>
@@ -154,7 +154,7 @@ public sealed class ClientSession
     /// <summary>Whether the client has authenticated. Not required if the default user has no password.</summary>
     public bool IsAuthenticated { get; set; }
 
-    /// <summary>The command that came last, whether it ran, was queued or was refused; null if there is none of that name.</summary>
+    /// <summary>The client's last command, whether it ran, was queued or was refused; null if its name was unknown.</summary>
     public CommandRow? LastCommand { get; internal set; }
 
     /// <summary>Whether the session has executed a command whose reply may reveal data. Refused commands do not count. The host resets it.</summary>
@@ -163,13 +163,13 @@ public sealed class ClientSession
     /// <summary>Like <see cref="HasTouchedData"/>, but EXEC itself does not count. A sentinel changes a node's role in a transaction.</summary>
     public bool HasRunDataCommand { get; set; }
 
-    /// <summary>The effects on data of the commands executed since the host last reset this.</summary>
+    /// <summary>The effects on data of the session's commands since the host last reset this property.</summary>
     public RequestEffects Effects { get; set; }
 
     /// <summary>The open transaction; null outside one.</summary>
     public Transaction? Transaction { get; internal set; }
 
-    /// <summary>The watched keys.</summary>
+    /// <summary>The keys that the session watches with WATCH.</summary>
     public WatchList Watched { get; } = new();
 
     /// <summary>The session's subscriptions; null if it never subscribed.</summary>
@@ -184,10 +184,10 @@ public sealed class ClientSession
     /// <summary>Whether the session is in MONITOR mode.</summary>
     public bool IsMonitor { get; internal set; }
 
-    /// <summary>CLIENT NO-EVICT.</summary>
+    /// <summary>Whether the client is exempt from eviction under maxmemory-clients (CLIENT NO-EVICT).</summary>
     public bool IsNoEvict { get; set; }
 
-    /// <summary>CLIENT NO-TOUCH.</summary>
+    /// <summary>Whether the client's commands leave the access clocks of keys unchanged (CLIENT NO-TOUCH).</summary>
     public bool IsNoTouch { get; set; }
 
     /// <summary>READONLY: the client accepts reads from a cluster replica.</summary>
@@ -211,7 +211,7 @@ public sealed class ClientSession
     /// <summary>The connection's traffic counters.</summary>
     internal SessionTraffic Traffic { get; } = new();
 
-    /// <summary>CLIENT REPLY.</summary>
+    /// <summary>Whether the client gets replies, as set by CLIENT REPLY.</summary>
     public ReplyMode ReplyMode { get; internal set; }
 
     /// <summary>Why the session is blocked; null if it is not.</summary>
@@ -226,7 +226,7 @@ public sealed class ClientSession
     /// <summary>The replication offset after this session's last command, which WAIT waits for.</summary>
     public long WriteOffset { get; internal set; }
 
-    /// <summary>Whether its replies are to be dropped: the link from a master, CLIENT REPLY OFF.</summary>
+    /// <summary>Whether the session's replies are dropped, as on the link from a master or after CLIENT REPLY OFF or SKIP.</summary>
     internal bool IsMuted => Kind == SessionKind.Master || ReplyMode != ReplyMode.On;
 
     /// <summary>

@@ -15,15 +15,15 @@ public struct OutputLimitGuard
 
     private long? _overSoftSinceMs;
 
-    /// <summary>Whether the hard limit is exceeded, so that the client must be disconnected.</summary>
-    /// <param name="limit">The limit of its class.</param>
+    /// <summary>Whether a client's unsent output exceeds the hard limit, so that the client must be disconnected.</summary>
+    /// <param name="limit">The output buffer limit for the client's class.</param>
     /// <param name="unsentBytes">The client's unsent bytes, measured before any are handed to the network.</param>
     public static bool IsBeyondHardLimit(in ClientOutputLimit limit, long unsentBytes) => limit.HardBytes > 0 && unsentBytes - FreeBytes > limit.HardBytes;
 
-    /// <summary>Whether the soft limit is exceeded, so that its timer runs.</summary>
+    /// <summary>Whether a client's unsent output exceeds the soft limit, so that the limit's timer runs.</summary>
     public static bool IsBeyondSoftLimit(in ClientOutputLimit limit, long unsentBytes) => limit.SoftBytes > 0 && unsentBytes - FreeBytes > limit.SoftBytes;
 
-    /// <summary>Whether the client must be disconnected. Call several times a second while it exceeds a limit, even if nothing is sent to it.</summary>
+    /// <summary>Whether a client must be disconnected for its unsent output. Call several times a second while the client exceeds a limit, even if nothing is sent to it.</summary>
     public bool MustDisconnect(in ClientOutputLimit limit, long unsentBytes, long nowMs)
     {
         if (IsBeyondHardLimit(limit, unsentBytes))

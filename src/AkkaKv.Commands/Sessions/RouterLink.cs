@@ -3,13 +3,13 @@ namespace AkkaKv.Commands.Sessions;
 /// <summary>What a router uses a connection for.</summary>
 public enum RouterLinkRole
 {
-    /// <summary>Shared by many clients, or used by the router itself.</summary>
+    /// <summary>The router's connection is shared by many clients, or used by the router itself.</summary>
     Shared,
 
-    /// <summary>Dedicated to one client, which CLIENT LIST shows on another shard.</summary>
+    /// <summary>The router's connection is dedicated to one client, which CLIENT LIST shows on another shard.</summary>
     Extra,
 
-    /// <summary>Dedicated to one client, which CLIENT LIST shows on this shard.</summary>
+    /// <summary>The router's connection is dedicated to one client, which CLIENT LIST shows on this shard.</summary>
     Home,
 }
 

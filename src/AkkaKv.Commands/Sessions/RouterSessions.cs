@@ -19,7 +19,7 @@ public sealed class RouterSessions(CommandEngine engine)
     internal static bool IsClientTo(ClientSession asker, ClientSession session) =>
         asker.Router is null || session.Router is null or { Role: RouterLinkRole.Home };
 
-    /// <summary>The connection is being closed on purpose, so its router must close the client's too.</summary>
+    /// <summary>Records that a routed connection is being closed on purpose, so that its router closes the client's connection too.</summary>
     public void Dismiss(ClientSession session)
     {
         if (session.Router is not { Role: not RouterLinkRole.Shared } || !_dismissed.Add(session.Id))

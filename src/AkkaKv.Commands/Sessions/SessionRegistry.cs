@@ -21,10 +21,10 @@ public sealed class SessionRegistry
     /// <summary>The number of ordinary client connections.</summary>
     public int ClientCount => _sessions.Values.Count(session => session.Kind == SessionKind.Normal);
 
-    /// <summary>The open connections by ascending id. A copy: it may be walked while connections are closed.</summary>
+    /// <summary>A copy of the list of open connections, by ascending id, which may be iterated while connections are closed.</summary>
     public IReadOnlyList<ClientSession> All => [.. _sessions.Values.OrderBy(session => session.Id)];
 
-    /// <summary>The open connection with that id; null if there is none.</summary>
+    /// <summary>Finds an open connection by client id; null if there is none.</summary>
     public ClientSession? Find(long id) => _sessions.GetValueOrDefault(id);
 
     internal ClientSession Add(ISessionHost host, string address, string localAddress, long nowMs)

@@ -11,9 +11,9 @@ internal sealed class SessionTraffic
     /// <summary>The number of requests received, including refused and queued ones.</summary>
     public long Requests { get; set; }
 
-    /// <summary>Commands that ran.</summary>
+    /// <summary>The number of the connection's commands that were executed.</summary>
     public long Commands { get; set; }
 
-    /// <summary>Runs of requests that were executed directly after each other.</summary>
+    /// <summary>The number of pipelines on the connection: sequences of requests executed directly after each other.</summary>
     public long Pipelines { get; set; }
 }

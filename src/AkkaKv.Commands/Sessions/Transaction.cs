@@ -8,7 +8,7 @@ public sealed class Transaction
 {
     private readonly List<QueuedCommand> _commands = [];
 
-    /// <summary>The queue, in order.</summary>
+    /// <summary>The transaction's queued commands, in order.</summary>
     public IReadOnlyList<QueuedCommand> Commands => _commands;
 
     /// <summary>The flags of all queued commands together.</summary>
@@ -17,7 +17,7 @@ public sealed class Transaction
     /// <summary>The flags that all queued commands have.</summary>
     public CommandFlags CommonFlags { get; private set; } = (CommandFlags)~0;
 
-    /// <summary>A command could not be queued: EXEC will refuse.</summary>
+    /// <summary>Whether a command could not be queued, so that EXEC will discard the transaction.</summary>
     public bool IsBroken { get; internal set; }
 
     /// <summary>The memory of the queued requests in bytes.</summary>
@@ -26,10 +26,10 @@ public sealed class Transaction
     /// <summary>The last SELECT in the queue; null if there is none.</summary>
     internal QueuedCommand? LastSelect { get; private set; }
 
-    /// <summary>Queues a command.</summary>
-    /// <param name="row">Its row.</param>
+    /// <summary>Adds a command to the transaction's queue.</summary>
+    /// <param name="row">The command's row in the command table.</param>
     /// <param name="flags">The request's effective flags. A script may declare its own, which then apply to EXEC, as in Redis.</param>
-    /// <param name="request">The request; it is copied.</param>
+    /// <param name="request">The request to queue, which is copied.</param>
     internal void Add(CommandRow row, CommandFlags flags, in Arguments request)
     {
         var copy = new OwnedArguments(request);
@@ -41,5 +41,5 @@ public sealed class Transaction
     }
 }
 
-/// <summary>One queued command.</summary>
+/// <summary>A command queued between MULTI and EXEC.</summary>
 public sealed record QueuedCommand(CommandRow Row, OwnedArguments Arguments);

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Statistics;
 
 /// <summary>The run time and traffic of one command.</summary>
-/// <param name="Nanoseconds">Its run time, without the time in which it waited.</param>
+/// <param name="Nanoseconds">The command's run time, excluding any time spent blocked.</param>
 /// <param name="RequestBytes">The size of the request; 0 if a script made it.</param>
 /// <param name="ReplyBytes">The size of the reply.</param>
 internal readonly record struct CallCost(long Nanoseconds, long RequestBytes, long ReplyBytes)

@@ -19,7 +19,7 @@ internal sealed class CallRecorder(CommandEngine engine)
 
     public CommandLog LargeReplies { get; } = new(engine.Settings, Setting.LargeReplyLogMaxLength);
 
-    /// <summary>The collection that HOTKEYS START began, running or stopped; null if there is none.</summary>
+    /// <summary>The hot key collection that HOTKEYS START began, running or stopped; null if there is none.</summary>
     public HotKeys? HotKeys { get; set; }
 
     /// <summary>Records a command that has replied, or that blocks on something other than keys.</summary>
@@ -57,7 +57,7 @@ internal sealed class CallRecorder(CommandEngine engine)
         Log(session, wait.Row, request, cost, nowMs);
     }
 
-    /// <summary>A timeout or CLIENT UNBLOCK ends the session's wait.</summary>
+    /// <summary>Records a blocked command whose wait was ended by a timeout or CLIENT UNBLOCK.</summary>
     public void GaveUp(ClientSession session, bool failed)
     {
         if (_settings.RepliesAsRedis8 && session.Blocked is BlockedOnKeys wait)
@@ -66,7 +66,7 @@ internal sealed class CallRecorder(CommandEngine engine)
         }
     }
 
-    /// <summary>Compares as unsigned, so that a negative threshold is never reached.</summary>
+    /// <summary>Whether an amount reaches a logging threshold. The comparison is unsigned, so that a negative threshold is never reached.</summary>
     private static bool Reaches(long amount, long threshold) => (ulong)amount >= (ulong)threshold;
 
     private void Log(ClientSession session, CommandRow row, in Arguments request, in CallCost cost, long nowMs)

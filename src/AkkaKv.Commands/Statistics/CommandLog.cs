@@ -7,11 +7,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>One command that was slow or large.</summary>
+/// <summary>A command log entry for a command that was slow or had a large request or reply.</summary>
 /// <param name="Id">An increasing entry id.</param>
-/// <param name="TimeSeconds">When it ran, Unix seconds.</param>
-/// <param name="Amount">Its run time in microseconds, or its size in bytes.</param>
-/// <param name="Arguments">The command, shortened.</param>
+/// <param name="TimeSeconds">When the command ran, in Unix seconds.</param>
+/// <param name="Amount">The command's run time in microseconds, or the size of its request or reply in bytes.</param>
+/// <param name="Arguments">The command's arguments, truncated for the log.</param>
 /// <param name="Address">The client's address.</param>
 /// <param name="ClientName">The client's name.</param>
 public sealed record CommandLogEntry(long Id, long TimeSeconds, long Amount, IReadOnlyList<byte[]> Arguments, string Address, string ClientName);
@@ -30,10 +30,10 @@ public sealed class CommandLog
         _lengthMax = lengthMax;
     }
 
-    /// <summary>How many entries there are.</summary>
+    /// <summary>The number of entries in the command log.</summary>
     public int Count => _entries.Count;
 
-    /// <summary>The entries, newest first.</summary>
+    /// <summary>The command log's entries, newest first.</summary>
     public IEnumerable<CommandLogEntry> Entries => _entries;
 
     internal void Clear() => _entries.Clear();

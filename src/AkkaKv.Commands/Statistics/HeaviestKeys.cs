@@ -15,7 +15,7 @@ internal sealed class HeaviestKeys
 
     private readonly Counter[] _counters = new Counter[CountersPerBucket << BucketBits];
 
-    /// <summary>FNV-1a, mixed so that the high bits depend on the last bytes too. It has no seed, so that simulations are reproducible.</summary>
+    /// <summary>Hashes a key with FNV-1a, mixed so that the high bits depend on the last bytes too. There is no seed, so that simulations are reproducible.</summary>
     public static ulong Hash(ReadOnlySpan<byte> key)
     {
         ulong hash = 14695981039346656037;

@@ -13,16 +13,16 @@ internal sealed class HotKeysOptions
 
     public bool ByBytes { get; set; }
 
-    /// <summary>How many keys are shown for each metric.</summary>
+    /// <summary>How many keys HOTKEYS shows for each metric.</summary>
     public int Count { get; set; } = 10;
 
-    /// <summary>How long to collect; 0 means until HOTKEYS STOP.</summary>
+    /// <summary>How many milliseconds to collect hot keys for; 0 means until HOTKEYS STOP.</summary>
     public long DurationMs { get; set; }
 
-    /// <summary>One in this many commands is sampled.</summary>
+    /// <summary>HOTKEYS samples one in this many commands.</summary>
     public int SampleRatio { get; set; } = 1;
 
-    /// <summary>The slots to observe; null for all.</summary>
+    /// <summary>The slots that HOTKEYS observes; null for all.</summary>
     public BitArray? Slots { get; set; }
 }
 
@@ -59,10 +59,10 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
 
     public HotKeysTotal All { get; } = new();
 
-    /// <summary>The commands in the selected slots.</summary>
+    /// <summary>The total run time and bytes of the commands in the slots that HOTKEYS observes.</summary>
     public HotKeysTotal Selected { get; } = new();
 
-    /// <summary>The sampled commands in the selected slots.</summary>
+    /// <summary>The total run time and bytes of the sampled commands in the slots that HOTKEYS observes.</summary>
     public HotKeysTotal Sampled { get; } = new();
 
     /// <summary>The processor time of the whole process during the collection.</summary>

@@ -23,7 +23,7 @@ public sealed class LatencyHistogram
     /// <summary>The number of recorded run times.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Adds a time.</summary>
+    /// <summary>Adds a command's run time to the histogram.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Record(long nanoseconds)
     {

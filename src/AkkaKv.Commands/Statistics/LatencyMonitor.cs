@@ -6,26 +6,26 @@ namespace AkkaKv.Commands.Statistics;
 /// </summary>
 public sealed class LatencyMonitor
 {
-    /// <summary>A command that is not flagged as fast.</summary>
+    /// <summary>The name of the latency event for a command that is not flagged as fast.</summary>
     public const string Command = "command";
 
-    /// <summary>A command that is flagged as fast.</summary>
+    /// <summary>The name of the latency event for a command that is flagged as fast.</summary>
     public const string FastCommand = "fast-command";
 
-    /// <summary>One search for expired keys.</summary>
+    /// <summary>The name of the latency event for one search for expired keys.</summary>
     public const string ExpireCycle = "expire-cycle";
 
     private const int SamplesMax = 160;
 
     private readonly SortedDictionary<string, LatencyEvent> _events = new(StringComparer.Ordinal);
 
-    /// <summary>The events that have occurred, by name.</summary>
+    /// <summary>The latency events that have occurred, by name.</summary>
     public IReadOnlyCollection<LatencyEvent> Events => _events.Values;
 
-    /// <summary>The event of that name, in any case; null if it has not occurred.</summary>
+    /// <summary>Finds a latency event by name, ignoring case; null if it has not occurred.</summary>
     public LatencyEvent? Find(string name) => _events.GetValueOrDefault(name.ToLowerInvariant());
 
-    /// <summary>Records an event that took <paramref name="milliseconds"/> and so reached the threshold.</summary>
+    /// <summary>Records a latency event that took <paramref name="milliseconds"/> and so reached the threshold.</summary>
     internal void Add(string name, long milliseconds, long nowMs)
     {
         if (!_events.TryGetValue(name, out LatencyEvent? happened))
@@ -36,10 +36,10 @@ public sealed class LatencyMonitor
         happened.Add(nowMs / 1000, milliseconds, SamplesMax);
     }
 
-    /// <summary>Forgets the samples of an event. False if there are none.</summary>
+    /// <summary>Removes the samples of a latency event. Returns false if there are none.</summary>
     internal bool Forget(string name) => _events.Remove(name.ToLowerInvariant());
 
-    /// <summary>Removes all samples. Returns the number of events removed.</summary>
+    /// <summary>Removes all latency samples. Returns the number of events removed.</summary>
     internal int ForgetAll()
     {
         int count = _events.Count;
@@ -48,13 +48,13 @@ public sealed class LatencyMonitor
     }
 }
 
-/// <summary>The samples of one kind of event.</summary>
-/// <param name="Name">Redis's name for the event.</param>
+/// <summary>The samples of one kind of latency event.</summary>
+/// <param name="Name">Redis's name for the latency event.</param>
 public sealed record LatencyEvent(string Name)
 {
     private readonly List<(long TimeSeconds, long Milliseconds)> _samples = [];
 
-    /// <summary>The samples, the oldest first: Unix seconds and duration.</summary>
+    /// <summary>The latency event's samples, oldest first, each with its Unix time in seconds and its duration.</summary>
     public IReadOnlyList<(long TimeSeconds, long Milliseconds)> Samples => _samples;
 
     /// <summary>The longest duration ever recorded, including dropped samples, in milliseconds.</summary>

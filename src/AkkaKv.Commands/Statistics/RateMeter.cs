@@ -8,10 +8,10 @@ public sealed class RateMeter
     private long _lastCount;
     private long _lastMs;
 
-    /// <summary>The rate per second.</summary>
+    /// <summary>The counter's recent increase per second.</summary>
     public long PerSecond { get; private set; }
 
-    /// <summary>Forgets all samples.</summary>
+    /// <summary>Discards all samples of the rate.</summary>
     internal void Reset()
     {
         Array.Clear(_samples);

@@ -17,19 +17,19 @@ public sealed class ServerStatistics
         _histograms = new LatencyHistogram?[commandCount];
     }
 
-    /// <summary>Executed commands.</summary>
+    /// <summary>The number of commands executed.</summary>
     public long CommandsProcessed { get; internal set; }
 
-    /// <summary>Accepted connections.</summary>
+    /// <summary>The number of connections accepted.</summary>
     public long ConnectionsReceived { get; set; }
 
     /// <summary>Connections refused because of maxclients.</summary>
     public long ConnectionsRejected { get; set; }
 
-    /// <summary>Reads that found a key.</summary>
+    /// <summary>The number of reads that found their key.</summary>
     public long KeyspaceHits { get; internal set; }
 
-    /// <summary>Reads of missing keys.</summary>
+    /// <summary>The number of reads of missing keys.</summary>
     public long KeyspaceMisses { get; internal set; }
 
     /// <summary>Keys removed because they expired.</summary>
@@ -59,7 +59,7 @@ public sealed class ServerStatistics
     /// <summary>The external counters at the last CONFIG RESETSTAT.</summary>
     internal ExternalCounters OutsideAtReset { get; private set; }
 
-    /// <summary>Error replies.</summary>
+    /// <summary>The number of error replies sent.</summary>
     public long ErrorReplies { get; internal set; }
 
     /// <summary>Commands of the master that this replica could not execute.</summary>
@@ -85,13 +85,13 @@ public sealed class ServerStatistics
     /// <summary>Turns of the keyspace, each for one batch of requests or one piece of other work. INFO shows them as cycles of the event loop.</summary>
     public long TurnCount { get; set; }
 
-    /// <summary>The total duration of all turns.</summary>
+    /// <summary>The total duration of all keyspace turns (event loop cycles).</summary>
     public TimeSpan TurnTime { get; set; }
 
-    /// <summary>Turns per second over the last seconds.</summary>
+    /// <summary>Keyspace turns (event loop cycles) per second over the last seconds.</summary>
     public RateMeter Turns { get; } = new();
 
-    /// <summary>Microseconds per second spent in turns.</summary>
+    /// <summary>Microseconds per second spent in keyspace turns (event loop cycles).</summary>
     public RateMeter TurnMicroseconds { get; } = new();
 
     /// <summary>Executed commands per second over the last seconds.</summary>
@@ -112,13 +112,13 @@ public sealed class ServerStatistics
     /// <summary>Error replies by their first word.</summary>
     public IReadOnlyDictionary<string, long> Errors => _errors;
 
-    /// <summary>The figures of one command.</summary>
+    /// <summary>The call statistics of one command.</summary>
     public CommandStatistics Of(CommandRow row) => _commands[row.Id];
 
     /// <summary>The run times of one command (<c>latency-tracking</c>); null if it has not run.</summary>
     public LatencyHistogram? HistogramOf(CommandRow row) => _histograms[row.Id];
 
-    /// <summary>Counts one of <see cref="QueryLimitDisconnections"/>. Any thread may call it.</summary>
+    /// <summary>Counts a client that was disconnected because of <c>client-query-buffer-limit</c>. Safe to call from any thread.</summary>
     public void RecordQueryLimitDisconnection() => Interlocked.Increment(ref _queryLimitDisconnections);
 
     internal void RecordLatency(CommandRow row, long nanoseconds) => (_histograms[row.Id] ??= new LatencyHistogram()).Record(nanoseconds);
@@ -205,7 +205,7 @@ public sealed class ServerStatistics
     }
 }
 
-/// <summary>The figures of one command.</summary>
+/// <summary>The call statistics of one command: calls, run time, failures and rejections.</summary>
 public struct CommandStatistics
 {
     /// <summary>How many times the command ran.</summary>

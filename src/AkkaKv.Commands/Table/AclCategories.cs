@@ -4,7 +4,7 @@ namespace AkkaKv.Commands.Table;
 [Flags]
 public enum AclCategories
 {
-    /// <summary>No category.</summary>
+    /// <summary>No ACL category.</summary>
     None = 0,
 
     /// <summary>Commands on keys of any type.</summary>
@@ -16,43 +16,43 @@ public enum AclCategories
     /// <summary>Commands that write data.</summary>
     Write = 1 << 2,
 
-    /// <summary>Sets.</summary>
+    /// <summary>The ACL category of set commands.</summary>
     Set = 1 << 3,
 
-    /// <summary>Sorted sets.</summary>
+    /// <summary>The ACL category of sorted set commands.</summary>
     SortedSet = 1 << 4,
 
-    /// <summary>Lists.</summary>
+    /// <summary>The ACL category of list commands.</summary>
     List = 1 << 5,
 
-    /// <summary>Hashes.</summary>
+    /// <summary>The ACL category of hash commands.</summary>
     Hash = 1 << 6,
 
-    /// <summary>Strings.</summary>
+    /// <summary>The ACL category of string commands.</summary>
     String = 1 << 7,
 
-    /// <summary>Bitmaps.</summary>
+    /// <summary>The ACL category of bitmap commands.</summary>
     Bitmap = 1 << 8,
 
-    /// <summary>HyperLogLogs.</summary>
+    /// <summary>The ACL category of HyperLogLog commands.</summary>
     HyperLogLog = 1 << 9,
 
-    /// <summary>Geographic indexes.</summary>
+    /// <summary>The ACL category of geospatial commands.</summary>
     Geo = 1 << 10,
 
-    /// <summary>Streams.</summary>
+    /// <summary>The ACL category of stream commands.</summary>
     Stream = 1 << 11,
 
-    /// <summary>Publish/subscribe.</summary>
+    /// <summary>The ACL category of pub/sub commands.</summary>
     PubSub = 1 << 12,
 
-    /// <summary>Administration.</summary>
+    /// <summary>The ACL category of administrative commands.</summary>
     Admin = 1 << 13,
 
-    /// <summary>Constant or logarithmic time.</summary>
+    /// <summary>The ACL category of commands that take constant or logarithmic time.</summary>
     Fast = 1 << 14,
 
-    /// <summary>Everything that is not fast.</summary>
+    /// <summary>The ACL category of all commands that are not flagged as fast.</summary>
     Slow = 1 << 15,
 
     /// <summary>Commands that may make the connection wait.</summary>
@@ -64,45 +64,45 @@ public enum AclCategories
     /// <summary>Commands on the connection itself.</summary>
     Connection = 1 << 18,
 
-    /// <summary>Transactions.</summary>
+    /// <summary>The ACL category of transaction commands.</summary>
     Transaction = 1 << 19,
 
-    /// <summary>Scripts and functions.</summary>
+    /// <summary>The ACL category of script and function commands.</summary>
     Scripting = 1 << 20,
 
-    /// <summary>JSON documents.</summary>
+    /// <summary>The ACL category of JSON commands.</summary>
     Json = 1 << 21,
 
-    /// <summary>Bloom filters.</summary>
+    /// <summary>The ACL category of Bloom filter commands.</summary>
     Bloom = 1 << 22,
 
-    /// <summary>Cuckoo filters.</summary>
+    /// <summary>The ACL category of cuckoo filter commands.</summary>
     Cuckoo = 1 << 23,
 
-    /// <summary>Count-min sketches.</summary>
+    /// <summary>The ACL category of count-min sketch commands.</summary>
     Cms = 1 << 24,
 
-    /// <summary>Top-k lists.</summary>
+    /// <summary>The ACL category of top-k commands.</summary>
     TopK = 1 << 25,
 
-    /// <summary>T-digests.</summary>
+    /// <summary>The ACL category of t-digest commands.</summary>
     TDigest = 1 << 26,
 
-    /// <summary>Search indexes.</summary>
+    /// <summary>The ACL category of search commands.</summary>
     Search = 1 << 27,
 }
 
-/// <summary>The names of categories, without the '@', in Redis's order.</summary>
+/// <summary>The names of the ACL categories, without the '@', in Redis's order.</summary>
 public static class AclCategoryNames
 {
-    /// <summary>Category and name; the order is that of the enumeration.</summary>
+    /// <summary>Each ACL category with its name, in the order of the enumeration.</summary>
     public static readonly IReadOnlyList<(AclCategories Category, string Name)> All =
     [
         .. Enum.GetValues<AclCategories>().Where(category => category != AclCategories.None)
             .Select(category => (category, category.ToString().ToLowerInvariant())),
     ];
 
-    /// <summary>The category of a name, in any case; none if there is no such one.</summary>
+    /// <summary>Finds an ACL category by name, ignoring case; <see cref="AclCategories.None"/> if there is none.</summary>
     public static AclCategories Find(string name) => All.FirstOrDefault(pair => pair.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Category;
 
     /// <summary>Whether Redis has the category only with a module. Such categories follow the core ones in the enumeration.</summary>

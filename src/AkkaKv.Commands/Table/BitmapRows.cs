@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on bitmaps.</summary>
+/// <summary>The command table rows of the bitmap commands.</summary>
 internal static class BitmapRows
 {
     public static readonly CommandRow[] Rows =

@@ -15,7 +15,7 @@ public sealed class BuiltInModule
         }
     }
 
-    /// <summary>The one module that is part of Redis 8 itself, so a Redis may have it without the others.</summary>
+    /// <summary>The vector sets module. It is the only module that ships inside Redis 8 itself, so a Redis may have it without the others.</summary>
     public static BuiltInModule VectorSets { get; } = new(VectorSetRows.Rows)
     {
         Name = "vectorset",
@@ -26,7 +26,7 @@ public sealed class BuiltInModule
         HasUpperCaseNames = true,
     };
 
-    /// <summary>Search. It has no value type; its indexes are definitions beside the keys.</summary>
+    /// <summary>The search module. It has no value type; its indexes are definitions stored beside the keys.</summary>
     public static BuiltInModule Search { get; } = new(SearchRows.Rows)
     {
         Name = "search",
@@ -35,7 +35,7 @@ public sealed class BuiltInModule
         NewestCommand = "FT._CREATEIFNX",
     };
 
-    /// <summary>The table of modules.</summary>
+    /// <summary>All built-in modules.</summary>
     public static IReadOnlyList<BuiltInModule> All { get; } =
     [
         new(JsonRows.Rows)
@@ -57,16 +57,16 @@ public sealed class BuiltInModule
         Search,
     ];
 
-    /// <summary>The name in MODULE LIST.</summary>
+    /// <summary>The module's name in MODULE LIST.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The version in MODULE LIST.</summary>
+    /// <summary>The module's version in MODULE LIST.</summary>
     public int Version { get; private init; } = Redis88Version;
 
-    /// <summary>The names of its library in the <c>loadmodule</c> lines of Redis and Valkey.</summary>
+    /// <summary>The file names of the module's library in the <c>loadmodule</c> lines of Redis and Valkey.</summary>
     public required IReadOnlyList<string> FileNames { get; init; }
 
-    /// <summary>Its options in INFO.</summary>
+    /// <summary>The module's options as INFO shows them.</summary>
     public required string Options { get; init; }
 
     /// <summary>The module's newest command. A server that knows it supports all of the module's types and write commands.</summary>
@@ -75,7 +75,7 @@ public sealed class BuiltInModule
     /// <summary>The arguments of the module's <c>loadmodule</c> line, each with the parameter that its value sets.</summary>
     public IReadOnlyList<(string Name, string Parameter)> LoadArguments { get; init; } = [];
 
-    /// <summary>Whether Redis shows the names of its commands in upper case, in errors, COMMAND and INFO.</summary>
+    /// <summary>Whether Redis shows the module's command names in upper case in errors, COMMAND and INFO.</summary>
     internal bool HasUpperCaseNames { get; private init; }
 
     internal IReadOnlyList<CommandRow> Rows { get; }

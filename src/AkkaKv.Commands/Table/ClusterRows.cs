@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on the cluster.</summary>
+/// <summary>The command table rows of the cluster commands.</summary>
 internal static class ClusterRows
 {
     public static readonly CommandRow[] Rows =

@@ -5,10 +5,10 @@ namespace AkkaKv.Commands.Table;
 /// <summary>One argument of a command, as COMMAND DOCS describes it.</summary>
 public sealed record CommandArgument
 {
-    /// <summary>The name.</summary>
+    /// <summary>The argument's name in COMMAND DOCS.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The type, as COMMAND DOCS names it.</summary>
+    /// <summary>The argument's type, as COMMAND DOCS names it.</summary>
     public required string Type { get; init; }
 
     /// <summary>The keyword that precedes the value or stands alone; null for none. An empty token is an empty argument.</summary>
@@ -17,7 +17,7 @@ public sealed record CommandArgument
     /// <summary>The index of the key specification that finds this argument; -1 if it is not a key.</summary>
     public int KeySpec { get; init; } = -1;
 
-    /// <summary>The Redis version that introduced it; empty: the command's.</summary>
+    /// <summary>The Redis version that introduced the argument; empty if it is as old as its command.</summary>
     public string Since { get; init; } = "";
 
     /// <summary>The version in which the argument was deprecated; empty if it is not.</summary>
@@ -29,16 +29,16 @@ public sealed record CommandArgument
     /// <summary>Whether the argument may be repeated.</summary>
     public bool IsMultiple { get; init; }
 
-    /// <summary>Whether the token is repeated with it.</summary>
+    /// <summary>Whether the argument's keyword is repeated with each repetition of the argument.</summary>
     public bool RepeatsToken { get; init; }
 
-    /// <summary>The members of a block, or the alternatives of a oneof.</summary>
+    /// <summary>The nested arguments: the members of a block argument, or the alternatives of a oneof argument.</summary>
     public IReadOnlyList<CommandArgument> Parts { get; init; } = [];
 
     /// <summary>Whether the argument is a choice among its parts.</summary>
     public bool IsChoice => Type == CommandSyntax.Choice;
 
-    /// <summary>The usage notation: <c>[EX &lt;seconds&gt; | KEEPTTL]</c>.</summary>
+    /// <summary>The argument in usage notation, such as <c>[EX &lt;seconds&gt; | KEEPTTL]</c>.</summary>
     public string Usage
     {
         get

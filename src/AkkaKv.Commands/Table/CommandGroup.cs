@@ -3,57 +3,57 @@ namespace AkkaKv.Commands.Table;
 /// <summary>The group under which a command is documented.</summary>
 public enum CommandGroup
 {
-    /// <summary>Keys of any type.</summary>
+    /// <summary>The group of commands that work on keys of any type.</summary>
     Generic,
 
-    /// <summary>Strings.</summary>
+    /// <summary>The group of string commands.</summary>
     String,
 
-    /// <summary>Lists.</summary>
+    /// <summary>The group of list commands.</summary>
     List,
 
-    /// <summary>Sets.</summary>
+    /// <summary>The group of set commands.</summary>
     Set,
 
-    /// <summary>Sorted sets.</summary>
+    /// <summary>The group of sorted set commands.</summary>
     SortedSet,
 
-    /// <summary>Hashes.</summary>
+    /// <summary>The group of hash commands.</summary>
     Hash,
 
-    /// <summary>Publish/subscribe.</summary>
+    /// <summary>The group of pub/sub commands.</summary>
     PubSub,
 
-    /// <summary>Transactions.</summary>
+    /// <summary>The group of transaction commands.</summary>
     Transactions,
 
-    /// <summary>The connection itself.</summary>
+    /// <summary>The group of connection management commands.</summary>
     Connection,
 
-    /// <summary>The server.</summary>
+    /// <summary>The group of server management commands.</summary>
     Server,
 
-    /// <summary>Scripts and functions.</summary>
+    /// <summary>The group of script and function commands.</summary>
     Scripting,
 
-    /// <summary>HyperLogLogs.</summary>
+    /// <summary>The group of HyperLogLog commands.</summary>
     HyperLogLog,
 
-    /// <summary>The cluster.</summary>
+    /// <summary>The group of cluster commands.</summary>
     Cluster,
 
-    /// <summary>Sentinels.</summary>
+    /// <summary>The group of sentinel commands.</summary>
     Sentinel,
 
-    /// <summary>Geographic indexes.</summary>
+    /// <summary>The group of geospatial commands.</summary>
     Geo,
 
-    /// <summary>Streams.</summary>
+    /// <summary>The group of stream commands.</summary>
     Stream,
 
-    /// <summary>Bitmaps.</summary>
+    /// <summary>The group of bitmap commands.</summary>
     Bitmap,
 
-    /// <summary>Types that Redis has as modules.</summary>
+    /// <summary>The group of commands that Redis provides through modules.</summary>
     Module,
 }

@@ -11,7 +11,7 @@ internal static class CommandName
 
     private const ulong EachByte = 0x0101010101010101;
 
-    /// <summary>The first and the last four bytes, with ASCII letters in lower case.</summary>
+    /// <summary>Packs the first and last four bytes of a command name into one 64-bit word, with ASCII letters in lower case.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong WordOf(ReadOnlySpan<byte> name)
     {

@@ -15,7 +15,7 @@ public sealed class CommandRow
     private readonly CommandFlags _flags;
     private CommandFlags _flagsOfRedis8;
 
-    /// <summary>A row; <paramref name="arity"/> counts the command name, negative means "at least".</summary>
+    /// <summary>Creates a command table row. <paramref name="arity"/> includes the command name; a negative value means at least that many arguments.</summary>
     public CommandRow(string name, int arity, string since, CommandFlags flags, CommandHandler? handler = null)
     {
         Name = name;
@@ -32,10 +32,10 @@ public sealed class CommandRow
         MayRevealData = IsDataCommand || name == "exec";
     }
 
-    /// <summary>The name in lower case, without the container's.</summary>
+    /// <summary>The command's name in lower case; for a subcommand, without its parent's name.</summary>
     public string Name { get; }
 
-    /// <summary><see cref="Name"/> as bytes.</summary>
+    /// <summary>The command's <see cref="Name"/> as bytes.</summary>
     public ReadOnlyMemory<byte> NameBytes { get; }
 
     /// <summary>The name that messages and statistics show: <c>get</c>, <c>config|set</c>.</summary>
@@ -56,16 +56,16 @@ public sealed class CommandRow
     /// <summary>Like <see cref="MayRevealData"/>, but false for EXEC, whose transaction may contain only administrative commands.</summary>
     internal bool IsDataCommand { get; }
 
-    /// <summary>For a write: with which options it is safe to run twice.</summary>
+    /// <summary>For a write command: with which options it is safe to run twice.</summary>
     internal RepeatRule RepeatRule { get; }
 
-    /// <summary>The group under which it is documented.</summary>
+    /// <summary>The group under which COMMAND DOCS lists the command.</summary>
     public CommandGroup Group { get; private set; }
 
-    /// <summary>The module in which Redis has it; null for a command of its core.</summary>
+    /// <summary>The Redis module that provides the command; null for a core command.</summary>
     public BuiltInModule? Module { get; internal set; }
 
-    /// <summary>The ACL categories: those given and those that follow from the flags.</summary>
+    /// <summary>The ACL categories given in the command's row; <see cref="AllCategories"/> adds those that follow from its flags.</summary>
     public AclCategories Categories { get; init; }
 
     /// <summary>The key specifications, which locate the key arguments.</summary>
@@ -77,10 +77,10 @@ public sealed class CommandRow
     /// <summary>Which elements of a value the command touches, for prefetching.</summary>
     public TouchedElements Touches { get; init; }
 
-    /// <summary>What a router does with it. Every row of <see cref="CommandTable.Default"/> has a rule.</summary>
+    /// <summary>How a router routes the command. Every row of <see cref="CommandTable.Default"/> has a rule.</summary>
     public RoutingRule? Routing { get; init; }
 
-    /// <summary>One sentence for COMMAND DOCS.</summary>
+    /// <summary>The command's one-sentence summary for COMMAND DOCS.</summary>
     public required string Summary { get; init; }
 
     /// <summary>
@@ -88,16 +88,16 @@ public sealed class CommandRow
     /// </summary>
     public string Tips { get; init; } = "";
 
-    /// <summary>Its arguments in the notation of <see cref="CommandSyntax"/>; empty: none.</summary>
+    /// <summary>The command's arguments in the notation of <see cref="CommandSyntax"/>; empty if it has none.</summary>
     public string Syntax { get; init; } = "";
 
     /// <summary>The arguments, for COMMAND DOCS and HELP. Parsed from <see cref="Syntax"/> on each access.</summary>
     public IReadOnlyList<CommandArgument> Arguments => CommandSyntax.Parse(Syntax);
 
-    /// <summary>The complexity as a formula, for COMMAND DOCS.</summary>
+    /// <summary>The command's time complexity as a formula, for COMMAND DOCS.</summary>
     public string Complexity { get; init; } = "";
 
-    /// <summary>The version since which another command should be used, and which.</summary>
+    /// <summary>The version in which the command was deprecated, and its replacement; null if it is not deprecated.</summary>
     public (string Since, string ReplacedBy)? Deprecated { get; init; }
 
     /// <summary>Whether the command is Redis's own tool and not documented for users.</summary>
@@ -106,7 +106,7 @@ public sealed class CommandRow
     /// <summary>The command's handler; null if it is not implemented or only has subcommands.</summary>
     public CommandHandler? Handler { get; }
 
-    /// <summary>The rows of a container's subcommands.</summary>
+    /// <summary>The command table rows of the command's subcommands.</summary>
     public IReadOnlyList<CommandRow> Subcommands
     {
         get;
@@ -121,16 +121,16 @@ public sealed class CommandRow
     /// <summary>Whether the command has subcommands.</summary>
     public bool HasSubcommands { get; private init; }
 
-    /// <summary>The container of a subcommand.</summary>
+    /// <summary>The parent command of a subcommand; null for a top-level command.</summary>
     public CommandRow? Parent { get; private set; }
 
     /// <summary>The row's index in the statistics arrays.</summary>
     public int Id { get; private set; } = -1;
 
-    /// <summary>Whether clients can run it: it, or one of its subcommands, has a handler.</summary>
+    /// <summary>Whether clients can run the command, because it or one of its subcommands has a handler.</summary>
     public bool IsServed { get; private init; }
 
-    /// <summary>All categories: those of the row and those that follow from its flags, as Redis derives them.</summary>
+    /// <summary>All ACL categories of the command: those given in its row and those that Redis derives from its flags.</summary>
     public AclCategories AllCategories
     {
         get
@@ -146,16 +146,16 @@ public sealed class CommandRow
         }
     }
 
-    /// <summary>The flags on a server that reports <paramref name="version"/>.</summary>
+    /// <summary>The command's flags on a server that reports <paramref name="version"/>.</summary>
     public CommandFlags FlagsAt(RedisVersion version) => version == RedisVersion.Redis88 ? _flagsOfRedis8 : _flags;
 
     /// <summary>The categories that COMMAND shows on a server that reports <paramref name="version"/>.</summary>
     public AclCategories CategoriesAt(RedisVersion version) => AllCategories | ((FlagsAt(version) & CommandFlags.Blocking) != 0 ? AclCategories.Blocking : 0);
 
-    /// <summary>The tips on a server that reports <paramref name="version"/>.</summary>
+    /// <summary>The command's tips for cluster clients on a server that reports <paramref name="version"/>.</summary>
     public string TipsAt(RedisVersion version) => version == RedisVersion.Redis88 ? Redis8Changes.Tips(FullName, Tips) : Tips;
 
-    /// <summary>Whether any of <paramref name="flags"/> is set.</summary>
+    /// <summary>Whether the command has any of <paramref name="flags"/>.</summary>
     public bool Has(CommandFlags flags) => (_flags & flags) != 0;
 
     /// <summary>Whether <paramref name="argumentCount"/> arguments, the name included, satisfy the arity.</summary>
@@ -175,7 +175,7 @@ public sealed class CommandRow
         return null;
     }
 
-    /// <summary>The same row for another table, with these subcommands.</summary>
+    /// <summary>Copies the row for another command table, with the given subcommands.</summary>
     internal CommandRow Copy(IReadOnlyList<CommandRow> subcommands) => new(Name, Arity, Since, _flags, Handler)
     {
         Categories = Categories,

@@ -33,7 +33,7 @@ internal ref struct CommandSyntax
 
     private CommandSyntax(string text) => _rest = text;
 
-    /// <summary>The arguments that a row's text describes.</summary>
+    /// <summary>Parses a command's syntax notation into its arguments.</summary>
     /// <exception cref="FormatException">The text is not valid syntax notation.</exception>
     public static IReadOnlyList<CommandArgument> Parse(string text)
     {
@@ -47,7 +47,7 @@ internal ref struct CommandSyntax
         return reader._rest.IsEmpty ? arguments : throw new FormatException($"Nothing may stand at '{reader._rest}' of '{text}'.");
     }
 
-    /// <summary>Reads arguments up to <paramref name="end"/>, which is taken too.</summary>
+    /// <summary>Parses a list of arguments up to and including the character <paramref name="end"/>.</summary>
     private List<CommandArgument> ReadList(char separator, char end)
     {
         var arguments = new List<CommandArgument>();

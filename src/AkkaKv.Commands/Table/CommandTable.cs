@@ -79,10 +79,10 @@ public sealed class CommandTable
         (CommandGroup.Bitmap, BitmapRows.Rows),
         (CommandGroup.Module, [.. BuiltInModule.All.SelectMany(module => module.Rows)]));
 
-    /// <summary>The table of a port that serves some of these commands beside others of its own, as a sentinel's does.</summary>
+    /// <summary>Builds the command table of a port that serves some of the default commands and some of its own, as a sentinel's port does.</summary>
     /// <param name="served">Full names of rows of <see cref="Default"/>: <c>ping</c>, <c>client|id</c>.</param>
-    /// <param name="ownGroup">The group of its own commands.</param>
-    /// <param name="own">Their rows.</param>
+    /// <param name="ownGroup">The documentation group of the port's own commands.</param>
+    /// <param name="own">The rows of the port's own commands.</param>
     public static CommandTable ForPort(IReadOnlySet<string> served, CommandGroup ownGroup, params CommandRow[] own)
     {
         var groups = new List<(CommandGroup, CommandRow[])> { (ownGroup, own) };
@@ -101,17 +101,17 @@ public sealed class CommandTable
     /// <summary>
     /// A copy of the table with one command renamed (<c>rename-command</c>). The row is unchanged, so errors, statistics and ACL rules keep the original name.
     /// </summary>
-    /// <param name="row">The command.</param>
+    /// <param name="row">The command to rename.</param>
     /// <param name="name">The new ASCII name, which must be unused; empty disables the command.</param>
     public CommandTable Renamed(CommandRow row, string name) => new(this, row, Encoding.ASCII.GetBytes(name));
 
-    /// <summary>All rows, containers and plain commands, by name.</summary>
+    /// <summary>The rows of all top-level commands, sorted by name.</summary>
     public IReadOnlyList<CommandRow> Rows { get; }
 
-    /// <summary>The rows that clients can use, by name.</summary>
+    /// <summary>The rows of the commands that clients can use, sorted by name.</summary>
     public IEnumerable<CommandRow> Served => Rows.Where(row => row.IsServed);
 
-    /// <summary>All rows with their subcommands' rows.</summary>
+    /// <summary>The rows of all commands and their subcommands.</summary>
     public IEnumerable<CommandRow> RowsAndSubcommands => Rows.SelectMany(row => row.Subcommands.Prepend(row));
 
     /// <summary>One more than the highest <see cref="CommandRow.Id"/>.</summary>
@@ -135,7 +135,7 @@ public sealed class CommandTable
         }
     }
 
-    /// <summary>The served row that a request means, its subcommand's row if it has one; null if there is none.</summary>
+    /// <summary>Finds the row of a request's command, or of its subcommand if it has one; null if that command is not served.</summary>
     public CommandRow? FindForCall(in Protocol.Arguments request)
     {
         CommandRow? row = Find(request[0]);

@@ -4,7 +4,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on the connection itself.</summary>
+/// <summary>The command table rows of the connection management commands.</summary>
 internal static class ConnectionRows
 {
     /// <summary>The syntax of Valkey's additional filters for CLIENT KILL and CLIENT LIST, separated by spaces.</summary>

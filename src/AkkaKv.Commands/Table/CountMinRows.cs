@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on count-min sketches.</summary>
+/// <summary>The command table rows of the count-min sketch commands.</summary>
 internal static class CountMinRows
 {
     public static readonly CommandRow[] Rows =

@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on cuckoo filters. Their versions are RedisBloom's.</summary>
+/// <summary>The command table rows of the cuckoo filter commands. Their version numbers are RedisBloom's.</summary>
 internal static class CuckooRows
 {
     public static readonly CommandRow[] Rows =

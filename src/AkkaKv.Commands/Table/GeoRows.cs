@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on geographic indexes.</summary>
+/// <summary>The command table rows of the geospatial commands.</summary>
 internal static class GeoRows
 {
     public static readonly CommandRow[] Rows =

@@ -11,7 +11,7 @@ internal static class GetKeysExtraction
     /// <summary>The specification for keys whose access flags are unknown.</summary>
     private static readonly KeySpec Unflagged = KeySpec.Range("", 0);
 
-    /// <summary>Adds the positions of the keys, each with the specification that found it; none if the request makes no sense.</summary>
+    /// <summary>Adds the argument positions of a request's keys, each with the key specification that found it; adds none if the request is invalid.</summary>
     public static void Find(CommandRow row, in Arguments request, List<(int Position, KeySpec Spec)> keys)
     {
         int arguments = request.Count;
@@ -61,7 +61,7 @@ internal static class GetKeysExtraction
         }
     }
 
-    /// <summary>The number at the beginning of a text, its lower 32 bits; 0 if there is none.</summary>
+    /// <summary>Parses the number at the start of a text and returns its lower 32 bits; 0 if there is no number.</summary>
     private static int LeadingNumber(ReadOnlySpan<byte> text)
     {
         text = text.TrimStart(" \t\n\v\f\r"u8);

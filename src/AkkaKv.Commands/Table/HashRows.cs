@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on hashes.</summary>
+/// <summary>The command table rows of the hash commands.</summary>
 internal static class HashRows
 {
     public static readonly CommandRow[] Rows =

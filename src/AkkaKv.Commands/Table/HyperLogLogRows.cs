@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on HyperLogLogs.</summary>
+/// <summary>The command table rows of the HyperLogLog commands.</summary>
 internal static class HyperLogLogRows
 {
     public static readonly CommandRow[] Rows =

@@ -12,9 +12,9 @@ public static class KeyExtraction
     /// Adds the positions of the keys in <paramref name="request"/>, with the specification that found each. False when a specification does not fit the
     /// request, so that it is not a valid command.
     /// </summary>
-    /// <param name="row">The command.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="keys">Gets the positions.</param>
+    /// <param name="row">The request's row in the command table.</param>
+    /// <param name="request">The request whose keys are to be found.</param>
+    /// <param name="keys">Receives the argument positions of the keys.</param>
     /// <param name="withChannels">Whether to include shard channels, which hash to slots like keys.</param>
     public static bool TryFind(CommandRow row, in Arguments request, List<(int Position, KeySpec Spec)> keys, bool withChannels = false)
     {

@@ -11,16 +11,16 @@ public sealed record KeySpec
     /// </summary>
     public required string Flags { get; init; }
 
-    /// <summary>An explanation for readers; empty for most.</summary>
+    /// <summary>A note on the key specification for COMMAND INFO; usually empty.</summary>
     public string Notes { get; init; } = "";
 
-    /// <summary>How to find the starting argument position.</summary>
+    /// <summary>How to find the argument position at which the keys start.</summary>
     public required KeyStartSearch Begin { get; init; }
 
     /// <summary>How to find the keys from the starting position.</summary>
     public required KeyFinder Find { get; init; }
 
-    /// <summary>Keys from position <paramref name="first"/> on; see <see cref="KeyRange"/> for the others.</summary>
+    /// <summary>Creates a key specification for a range of keys from position <paramref name="first"/> on; <see cref="KeyRange"/> explains the other parameters.</summary>
     public static KeySpec Range(string flags, int first, int last = 0, int step = 1, int limit = 0) =>
         new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new KeyRange(last, step, limit) };
 
@@ -50,10 +50,7 @@ public sealed record KeyStartUnknown : KeyStartSearch;
 /// <summary>How to find a command's keys from their starting position.</summary>
 public abstract record KeyFinder;
 
-/// <summary>
-/// Every <paramref name="Step"/>th argument up to <paramref name="Last"/>, which is relative to the starting position, or to the end if negative. If
-/// <paramref name="Last"/> is -1 and <paramref name="Limit"/> is above 1, only that fraction of the remaining arguments.
-/// </summary>
+/// <summary>The keys are every <paramref name="Step"/>th argument up to <paramref name="Last"/>, which is relative to the starting position, or to the end if negative. If <paramref name="Last"/> is -1 and <paramref name="Limit"/> is above 1, only 1/<paramref name="Limit"/> of the remaining arguments are keys.</summary>
 public sealed record KeyRange(int Last, int Step, int Limit) : KeyFinder;
 
 /// <summary>

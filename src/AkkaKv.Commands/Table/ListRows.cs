@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on lists.</summary>
+/// <summary>The command table rows of the list commands.</summary>
 internal static class ListRows
 {
     public static readonly CommandRow[] Rows =

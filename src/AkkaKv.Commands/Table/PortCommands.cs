@@ -8,10 +8,10 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Command lookup, arity checks, COMMAND and HELP for a port that executes its own commands, such as a sentinel's.</summary>
 public static class PortCommands
 {
-    /// <summary>The row for a request; null if it is invalid, with the same error that a data node gives.</summary>
+    /// <summary>Finds the command row for a request. Returns null, with the error that a data node would give, if the request is invalid.</summary>
     /// <param name="table">The port's commands.</param>
-    /// <param name="request">The request, whose command the table has.</param>
-    /// <param name="error">Why there is no row.</param>
+    /// <param name="request">The request, whose top-level command must be in the table.</param>
+    /// <param name="error">Receives the error reply if the request is invalid.</param>
     public static CommandRow? Find(CommandTable table, in Arguments request, out string error)
     {
         CommandRow? row = table.FindForCall(request);
@@ -21,14 +21,14 @@ public static class PortCommands
         return error.Length == 0 ? row : null;
     }
 
-    /// <summary>Explains the subcommands of the container that a HELP row belongs to.</summary>
+    /// <summary>Replies to a HELP subcommand with the descriptions of its parent command's subcommands.</summary>
     public static void Help(CommandRow help, ReplyWriter reply) => HelpCommand.Write(help.Parent ?? help, (help.Parent ?? help).Name.ToUpperInvariant(), reply);
 
     /// <summary>Runs COMMAND or one of its subcommands.</summary>
     /// <param name="table">The port's commands.</param>
-    /// <param name="row">The row that the request means.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="reply">Where the reply goes.</param>
+    /// <param name="row">The row of COMMAND or of the requested subcommand.</param>
+    /// <param name="request">The COMMAND request with its arguments.</param>
+    /// <param name="reply">The writer for the reply to COMMAND.</param>
     public static void Describe(CommandTable table, CommandRow row, in Arguments request, ReplyWriter reply)
     {
         switch (row.FullName)

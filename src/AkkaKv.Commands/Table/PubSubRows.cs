@@ -4,7 +4,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on publish/subscribe.</summary>
+/// <summary>The command table rows of the pub/sub commands.</summary>
 internal static class PubSubRows
 {
     public static readonly CommandRow[] Rows =

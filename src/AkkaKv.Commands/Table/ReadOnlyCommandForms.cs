@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Recognises read-only uses of commands that have the write flag only because of an option.</summary>
 internal static class ReadOnlyCommandForms
 {
-    /// <summary>True only if the request cannot write. An argument that merely looks like such an option counts as one.</summary>
+    /// <summary>Whether a request certainly cannot write. An argument that merely looks like a write option counts as a write option.</summary>
     public static bool OnlyReads(CommandRow row, in Arguments request) => row.FullName switch
     {
         "sort" or "georadius" or "georadiusbymember" => !Has(request, "store"u8) && !Has(request, "storedist"u8),

@@ -5,83 +5,83 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Where a router of several shards sends a command. With a single master, everything but <see cref="Router"/> goes to that master.</summary>
 public enum RouteTo
 {
-    /// <summary>The shard of its keys, which must share a slot.</summary>
+    /// <summary>The command is sent to the shard of its keys, which must share a slot.</summary>
     Keys,
 
-    /// <summary>Each shard that has some of its keys, with those keys only.</summary>
+    /// <summary>The command is split: each shard that owns some of its keys gets it with only those keys.</summary>
     SplitKeys,
 
-    /// <summary>One shard, because all would answer alike or the command is about one server.</summary>
+    /// <summary>The command is sent to any one shard, because all would answer alike or the command concerns one server.</summary>
     AnyShard,
 
-    /// <summary>Every shard. Nothing is sent until all can be reached.</summary>
+    /// <summary>The command is sent to every shard, and not until all can be reached.</summary>
     AllShards,
 
-    /// <summary>Every shard that has a master.</summary>
+    /// <summary>The command is sent to every shard that has a master.</summary>
     LiveShards,
 
-    /// <summary>The shards that the client has written to.</summary>
+    /// <summary>The command is sent to the shards that the client has written to.</summary>
     WrittenShards,
 
-    /// <summary>The shard that the cursor names.</summary>
+    /// <summary>The command is sent to the shard that its scan cursor names.</summary>
     Cursor,
 
-    /// <summary>Every shard that has slots.</summary>
+    /// <summary>The command is sent to every shard that has slots.</summary>
     Owners,
 
     /// <summary>Every shard that has slots runs the search, and one merges the partial results.</summary>
     Query,
 
-    /// <summary>The first shard and then all others, so that all define their search indexes alike.</summary>
+    /// <summary>The command is sent to the first shard and then to all others, so that all define their search indexes alike.</summary>
     IndexDefinitions,
 
-    /// <summary>The shard that owns the slot in the lowest bits of FT.CURSOR's id.</summary>
+    /// <summary>The command is sent to the shard that owns the slot in the lowest bits of FT.CURSOR's id.</summary>
     QueryCursor,
 
-    /// <summary>The router handles it, as its <see cref="RouterAction"/> says.</summary>
+    /// <summary>The router handles the command itself, as the command's <see cref="RouterAction"/> says.</summary>
     Router,
 
-    /// <summary>The command is refused with the rule's reason.</summary>
+    /// <summary>The router refuses the command with the routing rule's reason.</summary>
     Refused,
 }
 
-/// <summary>How the replies of several shards become one. An error of one shard is the reply, except with <see cref="OneSucceeds"/>.</summary>
+/// <summary>How a router merges the replies of several shards. An error from any shard becomes the reply, except with <see cref="OneSucceeds"/>.</summary>
 public enum MergeBy
 {
-    /// <summary>The first reply.</summary>
+    /// <summary>The merged reply is the first shard's reply.</summary>
     First,
 
-    /// <summary>The sum of the numbers.</summary>
+    /// <summary>The merged reply is the sum of the shards' numbers.</summary>
     Sum,
 
-    /// <summary>The smallest number; of arrays, the smallest at each index.</summary>
+    /// <summary>The merged reply is the smallest of the shards' numbers; for arrays, the smallest at each index.</summary>
     Minimum,
 
-    /// <summary>Like <see cref="Sum"/>, or the first reply that is not an error.</summary>
+    /// <summary>Errors are ignored if at least one shard succeeds. The merged reply is the sum of the remaining numbers, or else the first remaining reply.</summary>
     OneSucceeds,
 
-    /// <summary>One array with the elements of all replies.</summary>
+    /// <summary>The merged reply is one array with the elements of all shards' replies.</summary>
     Elements,
 
-    /// <summary>One array in the order of the request's keys.</summary>
+    /// <summary>The merged reply is one array of values in the order of the request's keys.</summary>
     Values,
 
-    /// <summary>A reply that is not null.</summary>
+    /// <summary>The merged reply is any shard's reply that is not null.</summary>
     AnyValue,
 
-    /// <summary>INFO, with sums where they make sense.</summary>
+    /// <summary>The shards' INFO replies are merged, with sums where they make sense.</summary>
     Info,
 
-    /// <summary>CLIENT LIST, with each client once.</summary>
+    /// <summary>The shards' CLIENT LIST replies are merged, with each client listed once.</summary>
     Clients,
 
-    /// <summary>SLOWLOG GET, with the newest entries first.</summary>
+    /// <summary>The shards' SLOWLOG GET replies are merged, newest entries first.</summary>
     SlowLog,
 
-    /// <summary>The elements that all replies have.</summary>
+    /// <summary>The merged reply has the elements that are in every shard's reply.</summary>
     CommonElements,
 
-    /// <summary>FT.INFO, with the sums of the figures and the least progress.</summary>
+    /// <summary>The shards' FT.INFO replies are merged, with the sums of the counters and the lowest indexing progress.</summary>
     IndexInfo,
 }
 
@@ -91,64 +91,64 @@ public enum RouterAction
     /// <summary>The router only forwards the command.</summary>
     None,
 
-    /// <summary>AUTH or HELLO.</summary>
+    /// <summary>The router handles the command as a login (AUTH or HELLO).</summary>
     Login,
 
-    /// <summary>Changes the connection's state, which the router repeats at every shard.</summary>
+    /// <summary>The command changes the connection's state, so the router repeats it at every shard.</summary>
     Remember,
 
-    /// <summary>Begins or ends subscriptions, and is answered by one confirmation for each.</summary>
+    /// <summary>The command begins or ends subscriptions, and gets one confirmation per subscription.</summary>
     Subscription,
 
-    /// <summary>CLIENT CACHING, which applies to the next command.</summary>
+    /// <summary>The router handles CLIENT CACHING, which applies to the next command.</summary>
     Caching,
 
-    /// <summary>CLIENT REPLY.</summary>
+    /// <summary>The router handles CLIENT REPLY, which turns replies on or off.</summary>
     ReplyMode,
 
-    /// <summary>RESET.</summary>
+    /// <summary>The router handles RESET, which resets the connection's state.</summary>
     Reset,
 
-    /// <summary>QUIT.</summary>
+    /// <summary>The router handles QUIT, which closes the connection.</summary>
     Quit,
 
-    /// <summary>MULTI.</summary>
+    /// <summary>The router handles MULTI, which starts a transaction.</summary>
     Multi,
 
-    /// <summary>EXEC.</summary>
+    /// <summary>The router handles EXEC, which runs a transaction.</summary>
     Exec,
 
-    /// <summary>DISCARD.</summary>
+    /// <summary>The router handles DISCARD, which drops a transaction.</summary>
     Discard,
 
-    /// <summary>WATCH.</summary>
+    /// <summary>The router handles WATCH, which watches keys for a transaction.</summary>
     Watch,
 
-    /// <summary>UNWATCH.</summary>
+    /// <summary>The router handles UNWATCH, which stops watching keys.</summary>
     Unwatch,
 
-    /// <summary>Carries a script's source.</summary>
+    /// <summary>The command carries a script's source.</summary>
     DefineScript,
 
-    /// <summary>Names scripts by their digests.</summary>
+    /// <summary>The command names scripts by their SHA-1 digests.</summary>
     NameScript,
 
-    /// <summary>SCRIPT FLUSH.</summary>
+    /// <summary>The router handles SCRIPT FLUSH, which removes all cached scripts.</summary>
     FlushScripts,
 
-    /// <summary>Publishes a message. Subscribers would notice if it overtook the client's earlier requests.</summary>
+    /// <summary>The command publishes a message. Subscribers would notice if it overtook the client's earlier requests.</summary>
     Publish,
 
-    /// <summary>Changes users, or settings that the router obeys.</summary>
+    /// <summary>The command changes users, or settings that the router obeys.</summary>
     Configure,
 
-    /// <summary>DEBUG, whose subcommands have no rows.</summary>
+    /// <summary>The router handles DEBUG, whose subcommands have no rows in the command table.</summary>
     Debug,
 
-    /// <summary>REPLCONF, PSYNC or SYNC.</summary>
+    /// <summary>The router handles a replication command: REPLCONF, PSYNC or SYNC.</summary>
     Replication,
 
-    /// <summary>Only routers may send it.</summary>
+    /// <summary>The command is internal: only routers may send it.</summary>
     Internal,
 }
 
@@ -156,14 +156,14 @@ public enum RouterAction
 public delegate int MalformedKeyFinder(in Arguments request);
 
 /// <summary>What a router does with a command.</summary>
-/// <param name="To">Where the command is sent.</param>
-/// <param name="Merge">How several replies become one.</param>
+/// <param name="To">The shards to which a router sends the command.</param>
+/// <param name="Merge">How a router merges the replies of several shards.</param>
 public sealed record RoutingRule(RouteTo To, MergeBy Merge = MergeBy.First)
 {
-    /// <summary>The router's additional action.</summary>
+    /// <summary>What a router must do for the command besides forwarding it.</summary>
     public RouterAction Action { get; init; }
 
-    /// <summary>Whether a command for several shards changes something there.</summary>
+    /// <summary>Whether a command that is sent to several shards changes their state.</summary>
     public bool Changes { get; init; }
 
     /// <summary>
@@ -174,7 +174,7 @@ public sealed record RoutingRule(RouteTo To, MergeBy Merge = MergeBy.First)
     /// <summary>The error text for a refused command.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>This rule with an action.</summary>
+    /// <summary>Returns a copy of the routing rule with the given router action.</summary>
     public RoutingRule And(RouterAction action) => this with { Action = action };
 }
 
@@ -200,7 +200,7 @@ internal static class Route
 
     public static RoutingRule ChangeIndexes { get; } = new(RouteTo.IndexDefinitions) { Changes = true };
 
-    /// <summary>A read moves the cursor. If a router repeated one whose reply was lost, the client would miss rows.</summary>
+    /// <summary>The routing rule for FT.CURSOR. A read advances the cursor, so if a router repeated a read whose reply was lost, the client would miss rows.</summary>
     public static RoutingRule ByQueryCursor { get; } = new(RouteTo.QueryCursor) { Changes = true };
 
     public static RoutingRule Owners(MergeBy merge) => new(RouteTo.Owners, merge);

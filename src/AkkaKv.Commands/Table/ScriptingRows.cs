@@ -4,7 +4,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on scripts and functions.</summary>
+/// <summary>The command table rows of the script and function commands.</summary>
 internal static class ScriptingRows
 {
     public static readonly CommandRow[] Rows =

@@ -5,7 +5,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on search indexes.</summary>
+/// <summary>The command table rows of the search commands.</summary>
 internal static class SearchRows
 {
     public static readonly CommandRow[] Rows =

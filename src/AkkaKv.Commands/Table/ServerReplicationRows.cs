@@ -5,7 +5,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on replication.</summary>
+/// <summary>The command table rows of the replication commands.</summary>
 internal static class ServerReplicationRows
 {
     public static readonly CommandRow[] Rows =

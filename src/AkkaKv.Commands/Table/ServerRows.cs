@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on the server.</summary>
+/// <summary>The command table rows of the server management commands.</summary>
 internal static class ServerRows
 {
     public static readonly CommandRow[] Rows =

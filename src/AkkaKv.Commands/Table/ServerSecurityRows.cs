@@ -4,7 +4,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on users and modules.</summary>
+/// <summary>The command table rows of the ACL and module commands.</summary>
 internal static class ServerSecurityRows
 {
     public static readonly CommandRow[] Rows =

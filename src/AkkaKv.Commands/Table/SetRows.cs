@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on sets.</summary>
+/// <summary>The command table rows of the set commands.</summary>
 internal static class SetRows
 {
     public static readonly CommandRow[] Rows =

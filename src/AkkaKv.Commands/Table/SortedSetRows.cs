@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on sorted sets.</summary>
+/// <summary>The command table rows of the sorted set commands.</summary>
 internal static class SortedSetRows
 {
     public static readonly CommandRow[] Rows =

@@ -4,7 +4,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on streams.</summary>
+/// <summary>The command table rows of the stream commands.</summary>
 internal static class StreamRows
 {
     public static readonly CommandRow[] Rows =

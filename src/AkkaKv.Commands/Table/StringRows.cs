@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on strings.</summary>
+/// <summary>The command table rows of the string commands.</summary>
 internal static class StringRows
 {
     public static readonly CommandRow[] Rows =

@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on t-digests.</summary>
+/// <summary>The command table rows of the t-digest commands.</summary>
 internal static class TDigestRows
 {
     public static readonly CommandRow[] Rows =

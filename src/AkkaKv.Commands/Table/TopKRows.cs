@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on top-k lists.</summary>
+/// <summary>The command table rows of the top-k commands.</summary>
 internal static class TopKRows
 {
     public static readonly CommandRow[] Rows =

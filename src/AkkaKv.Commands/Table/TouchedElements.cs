@@ -3,21 +3,21 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Which elements of its key's value a command touches, as far as its request tells.</summary>
 public enum TouchedElements
 {
-    /// <summary>No element, all elements, or elements that only the handler can determine.</summary>
+    /// <summary>The command touches no element, all elements, or elements that only its handler can determine.</summary>
     Unknown,
 
-    /// <summary>The element named by the argument after the key.</summary>
+    /// <summary>The command touches the element named by the argument after the key.</summary>
     Named,
 
-    /// <summary>The element named by the last argument.</summary>
+    /// <summary>The command touches the element named by its last argument.</summary>
     NamedLast,
 
-    /// <summary>A random element.</summary>
+    /// <summary>The command touches a random element of its key's value.</summary>
     Random,
 
-    /// <summary>The lowest-scored element of a sorted set.</summary>
+    /// <summary>The command touches the lowest-scored element of a sorted set.</summary>
     Lowest,
 
-    /// <summary>The highest-scored element of a sorted set.</summary>
+    /// <summary>The command touches the highest-scored element of a sorted set.</summary>
     Highest,
 }

@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on transactions.</summary>
+/// <summary>The command table rows of the transaction commands.</summary>
 internal static class TransactionsRows
 {
     public static readonly CommandRow[] Rows =

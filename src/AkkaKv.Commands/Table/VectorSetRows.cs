@@ -3,7 +3,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on vector sets.</summary>
+/// <summary>The command table rows of the vector set commands.</summary>
 internal static class VectorSetRows
 {
     // Redis uses this key specification for all vector set commands, so even reads need write permission on the key.

@@ -28,17 +28,17 @@ public readonly struct ExtendedFloat
         IsInfinite = isInfinite;
     }
 
-    /// <summary>The largest finite number.</summary>
+    /// <summary>The largest finite 80-bit floating point number.</summary>
     public static ExtendedFloat MaxValue => new(false, ulong.MaxValue, MaxExponent);
 
-    /// <summary>The value is an infinity: "inf" was read, or a sum left the range.</summary>
+    /// <summary>Whether the number is infinite, because "inf" was parsed or a sum overflowed.</summary>
     public bool IsInfinite { get; }
 
     internal bool IsZero => _mantissa == 0 && !IsInfinite;
 
     internal bool IsNegative => _negative;
 
-    /// <summary>The number nearest to <paramref name="value"/>; exact.</summary>
+    /// <summary>Converts a 64-bit integer to an 80-bit floating point number, which is always exact.</summary>
     public static ExtendedFloat From(long value) => Round(value < 0, BigInteger.Abs(value), 0, false);
 
     internal static ExtendedFloat Infinity(bool negative) => new(negative, 0, 0, isInfinite: true);
@@ -107,7 +107,7 @@ public readonly struct ExtendedFloat
         return Round(sum.Sign < 0, BigInteger.Abs(sum), exponent, false);
     }
 
-    /// <summary>The number with the other sign.</summary>
+    /// <summary>Negates an 80-bit floating point number.</summary>
     public static ExtendedFloat operator -(ExtendedFloat value) => new(!value._negative, value._mantissa, value._exponent, value.IsInfinite);
 
     /// <summary>Whether this number is less than <paramref name="other"/>; either may be infinite.</summary>

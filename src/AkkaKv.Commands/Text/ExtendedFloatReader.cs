@@ -129,7 +129,7 @@ public static class ExtendedFloatReader
 
     private static bool TryScaleDecimal(bool negative, BigInteger digits, long exponent, out ExtendedFloat value)
     {
-        // The range ends near 1e+4932 and 1e-4951: what is clearly outside is not worth calculating.
+        // 80-bit floats range from about 1e-4951 to 1e+4932, so a value clearly outside that range is not worth calculating.
         double magnitude = BigInteger.Log10(digits) + exponent;
         if (magnitude is > 4940 or < -4960)
         {

@@ -64,7 +64,7 @@ public static class GlobPattern
         return position;
     }
 
-    /// <summary>Compares one byte with the element at <paramref name="position"/>, and steps over the element if they fit.</summary>
+    /// <summary>Matches one byte against the pattern element at <paramref name="position"/>, and advances past the element if they match.</summary>
     private static bool MatchesOne(ReadOnlySpan<byte> pattern, ref int position, byte value, bool ignoreCase)
     {
         switch (pattern[position])
@@ -93,7 +93,7 @@ public static class GlobPattern
         }
     }
 
-    /// <summary>A set ends at <c>]</c> or at the end of the pattern; a range may be written backwards; an escaped byte keeps its case.</summary>
+    /// <summary>Matches one byte against a bracketed set in a glob pattern. The set ends at <c>]</c> or at the pattern's end; a range may be written backwards; an escaped byte keeps its case.</summary>
     private static bool MatchesSet(ReadOnlySpan<byte> pattern, ref int position, byte value, bool ignoreCase)
     {
         int at = position + 1;
@@ -132,7 +132,7 @@ public static class GlobPattern
         return true;
     }
 
-    /// <summary>Bytes above 127 come before the others: Redis compares plain C chars, which are signed on its usual machines.</summary>
+    /// <summary>Whether a byte is in a glob pattern's range. Bytes above 127 sort first, because Redis compares plain C chars, which are usually signed.</summary>
     private static bool InRange(byte first, byte last, byte value, bool ignoreCase)
     {
         (sbyte low, sbyte high) = ((sbyte)first, (sbyte)last);

@@ -8,7 +8,7 @@ internal sealed class BroadcastPrefixes
 {
     private readonly Dictionary<byte[], PrefixSubscribers> _audiences = new(ByteKeyComparer.Instance);
 
-    /// <summary>Number of prefixes.</summary>
+    /// <summary>The number of key prefixes that have CLIENT TRACKING BCAST subscribers.</summary>
     public int Count => _audiences.Count;
 
     /// <summary>Whether invalidation messages are pending.</summary>

@@ -3,13 +3,13 @@ namespace AkkaKv.Commands.Tracking;
 /// <summary>Which of a connection's reads are tracked for invalidation.</summary>
 public enum TrackingSelection
 {
-    /// <summary>All reads.</summary>
+    /// <summary>All of the connection's reads are tracked.</summary>
     Everything,
 
-    /// <summary>Only reads that follow CLIENT CACHING YES.</summary>
+    /// <summary>Only reads that follow CLIENT CACHING YES are tracked.</summary>
     OptIn,
 
-    /// <summary>All reads except those that follow CLIENT CACHING NO.</summary>
+    /// <summary>All reads are tracked except those that follow CLIENT CACHING NO.</summary>
     OptOut,
 }
 
@@ -19,25 +19,25 @@ public sealed class SessionTracking
     /// <summary>BCAST: the client is notified of all keys with its prefixes, whether it has read them or not.</summary>
     public bool IsBroadcast { get; init; }
 
-    /// <summary>OPTIN, OPTOUT or neither.</summary>
+    /// <summary>Which reads are tracked for the connection: OPTIN, OPTOUT or all.</summary>
     public TrackingSelection Selection { get; init; }
 
     /// <summary>NOLOOP: the client is not notified of its own changes.</summary>
     public bool IsNoLoop { get; init; }
 
-    /// <summary>The connection that gets the messages instead; 0: this one.</summary>
+    /// <summary>The id of the connection that gets the invalidation messages instead of the tracking connection; 0 for no redirection.</summary>
     public long RedirectTo { get; init; }
 
-    /// <summary>Whether the connection that should get the messages is gone.</summary>
+    /// <summary>Whether the connection to which invalidation messages are redirected has closed.</summary>
     public bool IsRedirectBroken { get; internal set; }
 
     /// <summary>Whether CLIENT CACHING was given for the next command.</summary>
     public bool IsCachingGiven { get; internal set; }
 
-    /// <summary>The prefixes of BCAST.</summary>
+    /// <summary>The key prefixes that the client subscribed to with CLIENT TRACKING BCAST.</summary>
     public List<byte[]> Prefixes { get; init; } = [];
 
-    /// <summary>The memory used by the prefixes.</summary>
+    /// <summary>The memory used by the connection's BCAST key prefixes.</summary>
     internal long PrefixBytes { get; set; }
 
     /// <summary>Whether the keys that the running command reads are remembered.</summary>

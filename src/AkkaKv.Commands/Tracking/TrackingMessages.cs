@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Tracking;
 /// </summary>
 internal static class TrackingMessages
 {
-    /// <summary>The channel of connections that speak RESP2.</summary>
+    /// <summary>The pub/sub channel on which RESP2 connections get invalidation messages.</summary>
     public static ReadOnlySpan<byte> Channel => "__redis__:invalidate"u8;
 
     /// <summary>Sends <paramref name="session"/>, or its redirect target, an invalidation for the keys; null invalidates all keys.</summary>

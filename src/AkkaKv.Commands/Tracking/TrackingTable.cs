@@ -29,7 +29,7 @@ public sealed class TrackingTable
 
     internal TrackingTable(SessionRegistry sessions) => _sessions = sessions;
 
-    /// <summary>Connections that track.</summary>
+    /// <summary>The number of connections with CLIENT TRACKING on.</summary>
     public int ClientCount { get; private set; }
 
     /// <summary>The number of keys that clients may have cached.</summary>

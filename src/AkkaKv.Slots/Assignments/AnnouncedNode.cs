@@ -2,8 +2,8 @@ namespace AkkaKv.Slots;
 
 /// <summary>The shard that a data node last announced, and when.</summary>
 /// <param name="ShardName">The node's shard; empty if it has none.</param>
-/// <param name="Since">When it began to announce this shard without interruption.</param>
-/// <param name="HeardAt">The time of its last announcement.</param>
+/// <param name="Since">When the node began to announce its current shard without interruption.</param>
+/// <param name="HeardAt">The time of the node's last announcement.</param>
 internal sealed record AnnouncedNode(string ShardName, long Since, long HeardAt)
 {
     private const long FreshMs = 1_200;
@@ -14,7 +14,7 @@ internal sealed record AnnouncedNode(string ShardName, long Since, long HeardAt)
     /// <summary>When the node began to announce a different shard.</summary>
     public long ShardChangedAt { get; init; } = long.MinValue / 2;
 
-    /// <summary>The quorum members in the node's configuration, if it has had no contact with a master since it lost its data.</summary>
+    /// <summary>The quorum members in the node's configuration, if the node has had no contact with a master since it lost its data.</summary>
     public IReadOnlyList<string> ConfiguredMembers { get; init; } = [];
 
     /// <summary>Whether the node is still sending announcements.</summary>

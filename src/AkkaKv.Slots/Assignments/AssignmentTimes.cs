@@ -8,7 +8,7 @@ internal sealed class AssignmentTimes(long replaceAfterMs, int turn)
     /// <summary>A node that is silent for this long counts as gone. Nodes announce themselves every second.</summary>
     public const long SilenceMaxMs = 5_000;
 
-    /// <summary>The wait before acting, so that nodes that start or stop together are handled together.</summary>
+    /// <summary>How long a sentinel waits before it assigns or releases nodes, so that nodes that start or stop together are handled together.</summary>
     public const long GatherMs = 1_000;
 
     /// <summary>The time within which a newly assigned node restarts and announces itself again.</summary>

@@ -7,7 +7,7 @@ public interface IAssignmentEffects
     IEnumerable<string> RememberedNames { get; }
 
     /// <summary>Sends a data node its shard assignment.</summary>
-    /// <param name="node">The node.</param>
+    /// <param name="node">The data node that gets the assignment.</param>
     /// <param name="shardName">The node's new shard; empty to release it.</param>
     /// <param name="nodes">
     /// The shard's nodes, its master first. With an empty name: none, or the nodes that stay when a replica leaves a shard without a quorum.
@@ -17,7 +17,7 @@ public interface IAssignmentEffects
     /// <summary>Sends a master the new member list of its quorum.</summary>
     void SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members);
 
-    /// <summary>Proposes the first slot map, with these shards, to the sentinels.</summary>
+    /// <summary>Proposes the first slot map, with the given shards, to the sentinels.</summary>
     void Bootstrap(IReadOnlyList<string> shards);
 
     /// <summary>Whether a shard's master is watched.</summary>

@@ -14,7 +14,7 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Assi
     /// <summary>Whether a shard's leaving nodes are being replaced by spares without the usual delay.</summary>
     public bool IsBeingReplaced(string shardName, long now) => _relieved.TryGetValue(shardName, out var at) && now - at < AssignmentTimes.SilenceMaxMs;
 
-    /// <summary>See <see cref="ShardAssigner.MayLeave"/>.</summary>
+    /// <summary>Answers a data node's request to stop; see <see cref="ShardAssigner.MayLeave"/>.</summary>
     public LeaveVerdict? Decide(ShardNode node, string shardName, long waitedMs, ClusterView view, bool isNewCluster, long now)
     {
         var since = roster.HearLeaving(node, now);
@@ -99,9 +99,7 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Assi
             && working.Exists(other => string.CompareOrdinal(other.Name, shard.Name) < 0 && view.HasOrAwaitsSlots(other.Name) && !IsEmptied(other.Name, now));
     }
 
-    /// <summary>
-    /// The whole cluster seems to be stopping. Log it, so that an operator who only meant to remove this node learns that it is still needed.
-    /// </summary>
+    /// <summary>Lets a node stop although its shard has slots, because the whole cluster seems to be stopping. This is logged, so that an operator who only meant to remove this node learns that it is still needed.</summary>
     private LeaveVerdict LetGoWithSlots(ShardNode node, Shard shard)
     {
         effects.Log($"{node} may stop, but {shard.Name} keeps its slots, because no other shard keeps running. Start the node again to serve them");

@@ -3,7 +3,7 @@ namespace AkkaKv.Slots;
 /// <summary>Whether a data node may stop.</summary>
 public enum LeaveVerdict
 {
-    /// <summary>Not yet: the sentinel has not decided, or other shards are still taking over this shard's data.</summary>
+    /// <summary>The node may not stop yet: the sentinel has not decided, or other shards are still taking over its shard's data.</summary>
     Stay,
 
     /// <summary>The node may stop and keeps its shard assignment: the shard works without it, or no other shard could take over.</summary>

@@ -6,8 +6,8 @@ namespace AkkaKv.Slots;
 /// running, the slots can still move there.
 /// </remarks>
 /// <param name="askedAt">When the stop was requested. Times are monotonic milliseconds.</param>
-/// <param name="timeoutMs"><c>leave-timeout</c>.</param>
-/// <param name="now">The time.</param>
+/// <param name="timeoutMs">The longest wait for permission to stop, in milliseconds (<c>leave-timeout</c>).</param>
+/// <param name="now">The current monotonic time in milliseconds.</param>
 public sealed class LeaveWait(long askedAt, long timeoutMs, long now)
 {
     /// <summary>If the sentinels are silent for this long, the other data nodes are asked too.</summary>
@@ -22,13 +22,13 @@ public sealed class LeaveWait(long askedAt, long timeoutMs, long now)
     /// <summary>The time since the stop was requested.</summary>
     public long WaitedMs(long now) => now - askedAt;
 
-    /// <summary>A sentinel has answered.</summary>
+    /// <summary>Records that a sentinel has answered the node's request to stop.</summary>
     public void HearSentinel(long now) => _sentinelHeardAt = _anyHeardAt = now;
 
-    /// <summary>A data node of another shard has answered that it keeps running.</summary>
+    /// <summary>Records that a data node of another shard has answered that it keeps running.</summary>
     public void HearOtherShard(long now) => _anyHeardAt = now;
 
-    /// <summary>Decides the node's next step.</summary>
+    /// <summary>Decides the next step of a node that waits for permission to stop.</summary>
     public LeaveStep Next(long now) =>
         WaitedMs(now) >= timeoutMs ? LeaveStep.StopAfterTimeout
         : now - _anyHeardAt >= SilenceMaxMs ? LeaveStep.StopAlone
@@ -40,18 +40,18 @@ public sealed class LeaveWait(long askedAt, long timeoutMs, long now)
 /// <summary>The next step of a data node that waits for permission to stop.</summary>
 public enum LeaveStep
 {
-    /// <summary>Ask the sentinels.</summary>
+    /// <summary>The node asks the sentinels for permission to stop.</summary>
     AskSentinels,
 
-    /// <summary>Ask the sentinels and other data nodes.</summary>
+    /// <summary>The stopping node asks both the sentinels and other data nodes.</summary>
     AskAll,
 
-    /// <summary>Ask the sentinels and other data nodes, and warn that no sentinel answers.</summary>
+    /// <summary>The stopping node asks both the sentinels and other data nodes, and warns that no sentinel answers.</summary>
     WarnAndAskAll,
 
-    /// <summary>Stop, because no sentinel and no other shard is left.</summary>
+    /// <summary>The node stops, because no sentinel and no other shard is left.</summary>
     StopAlone,
 
-    /// <summary>Stop, because <c>leave-timeout</c> has expired.</summary>
+    /// <summary>The node stops without permission, because <c>leave-timeout</c> has expired.</summary>
     StopAfterTimeout,
 }

@@ -4,7 +4,7 @@ namespace AkkaKv.Slots;
 
 /// <summary>An assignment of spare data nodes to a shard.</summary>
 /// <param name="ShardName">The shard that the nodes join.</param>
-/// <param name="Nodes">All nodes of that shard. The first is its current master, or the initial master of a new shard.</param>
+/// <param name="Nodes">All nodes of the shard that the spares join. The first is its current master, or the initial master of a new shard.</param>
 /// <param name="Newcomers">The nodes that were spares until now.</param>
 public sealed record SparePlacement(string ShardName, IReadOnlyList<ShardNode> Nodes, IReadOnlyList<ShardNode> Newcomers);
 
@@ -13,7 +13,7 @@ public static class NodePlacement
 {
     private const string NamePrefix = "shard";
 
-    /// <summary>The next assignment; null if all spares must wait.</summary>
+    /// <summary>Plans the next assignment of spare nodes to a shard; null if all spares must wait.</summary>
     /// <param name="incomplete">The shards that have lacked nodes for long enough, each with its live nodes.</param>
     /// <param name="spares">The nodes without a shard.</param>
     /// <param name="nodesPerShard">The number of nodes per shard.</param>
@@ -22,7 +22,7 @@ public static class NodePlacement
     public static SparePlacement? Plan(
         IReadOnlyList<Shard> incomplete, IReadOnlyList<ShardNode> spares, int nodesPerShard, IEnumerable<string> names, Func<ShardNode, string> zoneOf)
     {
-        // Sort, so that all sentinels use the same order.
+        // Sort the spares, so that all sentinels use the same order.
         var waiting = spares.OrderBy(node => node.Host, StringComparer.Ordinal).ThenBy(node => node.Port).ToList();
         if (waiting.Count > 0 && incomplete.OrderBy(shard => shard.Nodes.Count()).ThenBy(shard => shard.Name, StringComparer.Ordinal)
             .FirstOrDefault() is { } neediest)
@@ -49,7 +49,7 @@ public static class NodePlacement
     /// The next member list of a shard's quorum: a new node replaces a lost member or fills a vacancy. Only one node changes at a time. Null if nothing needs
     /// to change.
     /// </summary>
-    /// <param name="counting">The current members.</param>
+    /// <param name="counting">The current members of the shard's quorum.</param>
     /// <param name="alive">The shard's nodes that are alive and not stopping.</param>
     /// <param name="gone">The members that have been down long enough to be replaced.</param>
     /// <param name="nodesPerShard">The number of nodes per shard.</param>
@@ -83,7 +83,7 @@ public static class NodePlacement
     private static ShardNode Choose(IEnumerable<ShardNode> spares, IEnumerable<ShardNode> members, Func<ShardNode, string> zoneOf) =>
         spares.GroupBy(zoneOf).MinBy(zone => (members.Count(member => zoneOf(member) == zone.Key), -zone.Count()))!.First();
 
-    /// <summary>Names are never reused, so that an old shard's state cannot be mistaken for a new shard's.</summary>
+    /// <summary>Generates the next shard name. Names are never reused, so that an old shard's state cannot be mistaken for a new shard's.</summary>
     private static string NextName(IEnumerable<string> names) => string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{(names.Max(NumberOf) ?? 0) + 1}");
 
     private static int? NumberOf(string name) =>

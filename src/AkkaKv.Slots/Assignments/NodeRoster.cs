@@ -82,7 +82,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// <summary>A node's last reported zone and replication state; null if there is no report yet.</summary>
     public NodeReplicationStatus? ConditionOf(ShardNode node) => _conditions.GetValueOrDefault(node);
 
-    /// <summary>A node with its zone.</summary>
+    /// <summary>Pairs a data node with its zone.</summary>
     public ZonedNode Locate(ShardNode node) => new(node, Zones.Of(ConditionOf(node)?.Zone, node.Host));
 
     /// <summary>Records the quorum members that a shard's master reports.</summary>
@@ -116,7 +116,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// <summary>Forgets the members of a shard that has ended.</summary>
     public void ForgetShard(string shardName) => _counting.Remove(shardName);
 
-    /// <summary>The nodes that announce this shard; for the empty name, the spares.</summary>
+    /// <summary>The nodes that announce the given shard; for the empty name, the spares.</summary>
     public List<ShardNode> PresentIn(string shardName, long now) =>
         [.. _nodes.Where(node => node.Value.ShardName == shardName && node.Value.IsAlive(now)).Select(node => node.Key)];
 

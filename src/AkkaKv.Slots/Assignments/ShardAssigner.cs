@@ -24,8 +24,8 @@ public sealed class ShardAssigner
     private long _lookAt;
     private long? _readySince;
 
-    /// <summary>Starts with no known nodes.</summary>
-    /// <param name="effects">Carries out the decisions.</param>
+    /// <summary>Creates a shard assigner that knows no nodes yet.</summary>
+    /// <param name="effects">The host interface that carries out the assigner's decisions.</param>
     /// <param name="nodesPerShard">The number of nodes per shard.</param>
     /// <param name="replaceAfterMs">How long a node must be down before it is replaced.</param>
     /// <param name="turn">This sentinel's index among the voters, from 0.</param>
@@ -61,9 +61,9 @@ public sealed class ShardAssigner
     public bool CanServe(Shard shard, long now) => _roster.CanServe(shard, now);
 
     /// <summary>Records a data node's announcement, which arrives every second.</summary>
-    /// <param name="node">The node.</param>
+    /// <param name="node">The data node that sent the announcement.</param>
     /// <param name="shardName">The node's shard; empty if it has none.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="now">The current time in milliseconds.</param>
     public void Hear(ShardNode node, string shardName, long now)
     {
         _roster.Hear(node, shardName, now);
@@ -74,9 +74,9 @@ public sealed class ShardAssigner
     }
 
     /// <summary>Records a data node's quorum member state.</summary>
-    /// <param name="node">The node.</param>
+    /// <param name="node">The data node that reported its member state.</param>
     /// <param name="isWhole">Whether the node has every write that it ever confirmed.</param>
-    /// <param name="members">The members as of the node's last contact with a master; empty if it never had one. Used until the shard's master reports.</param>
+    /// <param name="members">The quorum members as of the node's last contact with a master; empty if it never had contact. Used until the shard's master reports.</param>
     public void HearMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members) => _roster.HearMemberState(node, isWhole, members);
 
     /// <summary>
@@ -85,7 +85,7 @@ public sealed class ShardAssigner
     /// </summary>
     public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members) => _roster.HearConfiguredMembers(node, members);
 
-    /// <summary>A data node reports its zone and the state of its replication.</summary>
+    /// <summary>Records the zone and replication state that a data node reports.</summary>
     public void HearCondition(ShardNode node, NodeReplicationStatus condition) => _roster.HearCondition(node, condition);
 
     /// <summary>The nodes that have no shard.</summary>
@@ -143,12 +143,12 @@ public sealed class ShardAssigner
     /// <summary>
     /// Answers a node's request to stop. Until this sentinel's delay has passed it answers "stay", which also shows the node that a sentinel is alive.
     /// </summary>
-    /// <param name="node">The node.</param>
+    /// <param name="node">The data node that asks to stop.</param>
     /// <param name="shardName">The node's shard.</param>
-    /// <param name="waitedMs">How long the node has been asking.</param>
+    /// <param name="waitedMs">How long the node has been asking to stop, in milliseconds.</param>
     /// <param name="view">The sentinel's view of the cluster.</param>
-    /// <param name="now">The time.</param>
-    /// <returns>Null if this sentinel does not know enough. It then sends no answer, and the node treats it as absent.</returns>
+    /// <param name="now">The current time in milliseconds.</param>
+    /// <returns>Whether the node may stop; null if this sentinel does not know enough. The sentinel then sends no answer, and the node treats it as absent.</returns>
     public LeaveVerdict? MayLeave(ShardNode node, string shardName, long waitedMs, ClusterView view, long now)
     {
         _times.Start(now);
@@ -158,7 +158,7 @@ public sealed class ShardAssigner
     /// <summary>Performs the assignments, releases and zone repairs that are due.</summary>
     /// <param name="view">The sentinel's view of the cluster.</param>
     /// <param name="isNew">Whether there has never been a slot map.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="now">The current time in milliseconds.</param>
     public void Tick(ClusterView view, bool isNew, long now)
     {
         _times.Start(now);
@@ -236,6 +236,6 @@ public sealed class ShardAssigner
         }
     }
 
-    /// <summary>Used when the shard's quorum members are unknown, or it has no quorum. Some of its initial nodes may have been assigned elsewhere.</summary>
+    /// <summary>Whether at least half of a shard's nodes are up. Used when the shard has no quorum or its members are unknown; some of its initial nodes may have been assigned elsewhere.</summary>
     private bool IsHalfThere(Shard shard) => 2 * shard.Nodes.Count(node => !node.IsDown) >= _roster.NodesPerShard;
 }

@@ -1,7 +1,7 @@
 namespace AkkaKv.Slots;
 
 /// <summary>A data node and its zone, as <see cref="Zones.Of"/> gives it.</summary>
-/// <param name="Node">The data node.</param>
+/// <param name="Node">The data node whose zone is given.</param>
 /// <param name="Zone">The node's zone.</param>
 public sealed record ZonedNode(ShardNode Node, string Zone)
 {
@@ -11,11 +11,11 @@ public sealed record ZonedNode(ShardNode Node, string Zone)
 
 /// <summary>A shard as <see cref="ZonePlanner"/> sees it.</summary>
 /// <param name="Name">The shard's name.</param>
-/// <param name="Members">The master, followed by the replicas that are members.</param>
+/// <param name="Members">The shard's master, followed by the replicas that are members.</param>
 /// <param name="HasQuorum">Whether the shard needs a majority of its members.</param>
 public sealed record ZonedShard(string Name, IReadOnlyList<ZonedNode> Members, bool HasQuorum)
 {
-    /// <summary>The members that a repair may move. The master is never moved, so clients notice nothing.</summary>
+    /// <summary>The shard members that a zone repair may move. The master is never moved, so clients notice nothing.</summary>
     public IEnumerable<ZonedNode> Replicas => Members.Skip(1);
 
     /// <summary>The same shard after one node has joined and another has left; either may be null.</summary>
@@ -30,16 +30,16 @@ public sealed record ZonedShard(string Name, IReadOnlyList<ZonedNode> Members, b
 }
 
 /// <summary>A node that is not a member of any shard.</summary>
-/// <param name="Node">The node.</param>
+/// <param name="Node">The free data node, with its zone.</param>
 /// <param name="ShardName">The shard that the node replicates without being a member; empty for a spare.</param>
 public sealed record FreeNode(ZonedNode Node, string ShardName);
 
 /// <summary>The shards and zones of all data nodes, in the same order at every sentinel.</summary>
-/// <param name="Shards">The shards.</param>
+/// <param name="Shards">The shards, each with its members and their zones.</param>
 /// <param name="Free">The nodes that are not members of any shard.</param>
 public sealed record ZoneLayout(IReadOnlyList<ZonedShard> Shards, IReadOnlyList<FreeNode> Free)
 {
-    /// <summary>The layout after a step.</summary>
+    /// <summary>The zone layout after a repair step.</summary>
     public ZoneLayout After(ZoneStep step) => new(
         [.. Shards.Select(shard => shard.Name == step.ShardName ? shard.With(step.Incoming, step.Outgoing) : shard)],
         [.. Free.Where(free => free.Node != step.Incoming), .. step.Outgoing is { } outgoing ? (FreeNode[])[new(outgoing, "")] : []]);
@@ -52,9 +52,9 @@ public sealed record ZoneLayout(IReadOnlyList<ZonedShard> Shards, IReadOnlyList<
 }
 
 /// <summary>One change of a shard's members.</summary>
-/// <param name="ShardName">The shard.</param>
-/// <param name="Incoming">The free node that joins; null: none.</param>
-/// <param name="Outgoing">The replica that leaves after that; null: none.</param>
+/// <param name="ShardName">The name of the shard whose members change.</param>
+/// <param name="Incoming">The free node that joins the shard; null if no node joins.</param>
+/// <param name="Outgoing">The replica that leaves the shard after the incoming node has joined; null if no replica leaves.</param>
 public sealed record ZoneStep(string ShardName, ZonedNode? Incoming, ZonedNode? Outgoing)
 {
     /// <inheritdoc/>

@@ -14,7 +14,7 @@ public sealed class ZonePlanner(int nodesPerShard)
 
     private const int StepsMax = 3;
 
-    /// <summary>The next step; null if none helps.</summary>
+    /// <summary>Plans the next zone repair step; null if no step helps.</summary>
     public ZoneStep? Next(ZoneLayout layout)
     {
         if (!layout.Shards.SelectMany(shard => shard.Members).Concat(layout.Free.Select(free => free.Node)).DistinctBy(node => node.Zone).Skip(1).Any())
@@ -130,11 +130,11 @@ public sealed class ZonePlanner(int nodesPerShard)
 
     private bool Improves(ZonedShard shard, ZonedNode incoming) => shard.Replicas.Any(replica => Gain(shard, incoming, replica) > 0);
 
-    /// <summary>By how much a replacement lowers a shard's excess.</summary>
+    /// <summary>By how much replacing a member lowers the number of a shard's members beyond the per-zone limit.</summary>
     private int Gain(ZonedShard shard, ZonedNode incoming, ZonedNode outgoing) =>
         (CountIn(shard, outgoing.Zone) > PerZoneMax(shard) ? 1 : 0) - Cost(shard, incoming);
 
-    /// <summary>By how much one more member raises a shard's excess.</summary>
+    /// <summary>By how much adding a member raises the number of a shard's members beyond the per-zone limit.</summary>
     private int Cost(ZonedShard shard, ZonedNode incoming) => CountIn(shard, incoming.Zone) >= PerZoneMax(shard) ? 1 : 0;
 
     private int Excess(ZonedShard shard) => shard.Members.CountBy(member => member.Zone).Sum(zone => Math.Max(0, zone.Value - PerZoneMax(shard)));

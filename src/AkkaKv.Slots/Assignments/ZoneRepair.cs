@@ -1,22 +1,19 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Carries out the steps of the <see cref="ZonePlanner"/>, one at a time in the whole cluster.</summary>
-/// <remarks>
-/// The next order follows from the current layout, so any sentinel can continue a repair. While a member is down there is no step, and the normal rules refill
-/// the shards. Write safety does not depend on this class: a master changes its quorum safely whatever it is ordered, and a quorum member refuses to leave.
-/// </remarks>
+/// <remarks>Each order of a zone repair follows from the current layout, so any sentinel can continue the repair. While a member is down there is no step, and the normal rules refill the shards. Write safety does not depend on this class: a master changes its quorum safely whatever it is ordered, and a quorum member refuses to leave.</remarks>
 internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssignmentEffects effects)
 {
-    /// <summary>How long all shards must have been healthy before a step begins.</summary>
+    /// <summary>How long all shards must have been healthy before a zone repair step begins.</summary>
     private const long CalmMs = 5_000;
 
     /// <summary>The longer wait before a shard lends a replica, because more nodes may be about to start, or another node about to restart.</summary>
     private const long CalmBeforeLendingMs = 30_000;
 
-    /// <summary>A step that takes longer than this is suspended for the same time, so that its node can be assigned where it is needed.</summary>
+    /// <summary>A zone repair step that takes longer than this is suspended for the same time, so that its node can be assigned where it is needed.</summary>
     private const long StepMaxMs = 30 * 60_000;
 
-    /// <summary>The wait doubles with each repetition of an order, up to this many times, because a sentinel with a different view may be undoing it.</summary>
+    /// <summary>The wait before a zone repair order doubles with each repetition, up to this many times, because a sentinel with a different view may be undoing the order.</summary>
     private const int DoublingsMax = 10;
 
     private readonly ZoneSurvey _survey = new(roster, times, effects);
@@ -41,22 +38,22 @@ internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssi
         Switch,
     }
 
-    /// <summary>Whether steps may begin. One that is under way when this is turned off is finished.</summary>
+    /// <summary>Whether zone repair steps may begin. A step that is already running when repair is turned off is finished.</summary>
     public bool IsOn { get; set; } = true;
 
-    /// <summary>The shard that the current step moves this free node to; null if the step does not use it.</summary>
+    /// <summary>The shard to which the current zone repair step moves a free node; null if the step does not use that node.</summary>
     public string? DestinationOf(ShardNode node) => _active?.Incoming?.Node == node ? _active.ShardName : null;
 
     /// <summary>Whether a shard that lacks a member is about to get one.</summary>
     public bool IsRefilling(string shardName, long now) =>
         _refilled is { } refilled && refilled.ShardName == shardName && now - refilled.SeenAt < AssignmentTimes.RestartMs;
 
-    /// <summary>Describes the next step for an operator; null if there is none.</summary>
+    /// <summary>Describes the next zone repair step for an operator; null if there is none.</summary>
     public string? Explain() => _plan.Step is not { } step ? null
         : $"to spread the shards over the zones, "
             + $"{step}{(_active is not null ? "" : IsOn ? "; this has taken too long, and is tried again later" : " when the balance is resumed")}";
 
-    /// <summary>Finds the current step, and issues its next order if that is due.</summary>
+    /// <summary>Finds the current zone repair step, and issues its next order if that is due.</summary>
     public void Tick(ClusterView view, long now)
     {
         var layout = _survey.Read(view, now);

@@ -5,7 +5,7 @@ internal sealed class ZoneSurvey(NodeRoster roster, AssignmentTimes times, IAssi
 {
     private Dictionary<ShardNode, long> _downSince = [];
 
-    /// <summary>The layout; null while a member is down, stopping or on an earlier release, or a shard is unknown.</summary>
+    /// <summary>Builds the current zone layout; null while a member is down, stopping or on an earlier release, or a shard is unknown.</summary>
     public ZoneLayout? Read(ClusterView view, long now)
     {
         _downSince = view.Shards.SelectMany(shard => shard.Replicas).Where(node => node.IsDown).Distinct()

@@ -13,7 +13,7 @@ internal sealed class EvictionPool
     // The largest key buffer that a pool entry keeps when the pool is cleared.
     private const int KeptRoom = 4096;
 
-    // Used entries come first, by ascending score.
+    // The pool's eviction candidates. Used entries come first, by ascending score.
     private readonly EvictionCandidate[] _slots = new EvictionCandidate[Size];
     private int _count;
 
@@ -28,8 +28,8 @@ internal sealed class EvictionPool
     public int Count => _count;
 
     /// <summary>Adds a key if the pool has room or the key scores higher than the worst candidate.</summary>
-    /// <param name="database">The number of its database.</param>
-    /// <param name="key">The key; it is copied.</param>
+    /// <param name="database">The number of the key's database.</param>
+    /// <param name="key">The name of the candidate key, which the pool copies.</param>
     /// <param name="score">Keys with higher scores are evicted first.</param>
     public void Offer(int database, ReadOnlySpan<byte> key, long score)
     {
@@ -61,14 +61,14 @@ internal sealed class EvictionPool
         _slots[position] = slot;
     }
 
-    /// <summary>Removes the best candidate. It stays valid until the next offer.</summary>
+    /// <summary>Takes the best eviction candidate out of the pool. It stays valid until the next call of <see cref="Offer"/>.</summary>
     public bool TryTake([NotNullWhen(true)] out EvictionCandidate? best)
     {
         best = _count > 0 ? _slots[--_count] : null;
         return best is not null;
     }
 
-    /// <summary>Forgets all candidates: their scores mean nothing under another policy.</summary>
+    /// <summary>Forgets all eviction candidates, because their scores mean nothing under another policy.</summary>
     public void Clear()
     {
         _count = 0;

@@ -17,7 +17,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
     private EvictionPolicy _policy = EvictionPolicy.NoEviction;
     private int _nextDatabase;
 
-    /// <summary>The next victim; null if no key may be evicted. Valid until the next search.</summary>
+    /// <summary>Finds the next key to evict; null if no key may be evicted. The result is valid until the next search.</summary>
     public EvictionCandidate? Find(long nowMs)
     {
         EvictionPolicy policy = engine.Settings.MaxMemoryPolicy;
@@ -36,7 +36,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         };
     }
 
-    /// <summary>Candidates are copies of key names, so keys that were removed or used since sampling are skipped.</summary>
+    /// <summary>Finds the best key to evict in the pool. Candidates are copies of key names, so keys that were removed or used since sampling are skipped.</summary>
     private EvictionCandidate? FindBest(long nowMs)
     {
         while (Sample(nowMs))
@@ -54,7 +54,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         return null;
     }
 
-    /// <summary>Offers a sample of each database to the pool. False: there is no key to evict in any.</summary>
+    /// <summary>Offers a sample of each database to the eviction pool. Returns false if no database has a key to evict.</summary>
     private bool Sample(long nowMs)
     {
         bool found = false;
@@ -72,7 +72,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         return found;
     }
 
-    /// <summary>Takes the databases in turn, so that each loses keys at the same pace.</summary>
+    /// <summary>Finds a key to evict by taking the databases in turn, so that each loses keys at the same pace.</summary>
     private EvictionCandidate? FindAny()
     {
         for (int i = 0; i < engine.Store.DatabaseCount; i++)

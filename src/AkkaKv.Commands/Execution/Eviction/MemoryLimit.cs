@@ -51,7 +51,7 @@ internal sealed class MemoryLimit
     /// Evicts until memory fits or the time limit is reached; in the latter case eviction continues between commands. Returns false only if memory does not fit
     /// and nothing can be evicted.
     /// </summary>
-    /// <param name="nowMs">Unix milliseconds.</param>
+    /// <param name="nowMs">The current time in Unix milliseconds.</param>
     /// <param name="replyBytes">The memory of replies buffered until the end of the turn, which is not counted elsewhere yet.</param>
     public bool Enforce(long nowMs, long replyBytes = 0)
     {
@@ -89,21 +89,21 @@ internal sealed class MemoryLimit
         }
     }
 
-    /// <summary>CONFIG RESETSTAT.</summary>
+    /// <summary>Resets the time spent above maxmemory, for CONFIG RESETSTAT.</summary>
     public void ResetStatistics()
     {
         _exceededNanoseconds = 0;
         _exceededSince = _engine.Server.TimestampNanoseconds;
     }
 
-    /// <summary>Bytes above the limit. Large removed values that are still being freed do not count.</summary>
+    /// <summary>The bytes by which memory exceeds maxmemory. Large removed values that are still being freed do not count.</summary>
     private long Excess(long replyBytes)
     {
         long excess = _engine.Settings.MaxMemory == 0 ? 0 : CountedBytes + replyBytes - _engine.Settings.MaxMemory;
         return excess > 0 ? excess - _engine.Store.ReclaimBytes : excess;
     }
 
-    /// <summary>No eviction on a replica that leaves it to its master, while loading, or during a pause.</summary>
+    /// <summary>Whether keys may be evicted now: not on a replica that leaves eviction to its master, while loading, or during a pause.</summary>
     private bool MayEvict(long nowMs) =>
         _engine.Server.Loading is null
         && !(_engine.Replication.IsReplica && _engine.Settings.ReplicaIgnoreMaxMemory)
@@ -173,7 +173,7 @@ internal sealed class MemoryLimit
         return freed;
     }
 
-    /// <summary>Redis's scale: linear up to half a millisecond at 10, then 15 % more per step, and unlimited at 100.</summary>
+    /// <summary>How long one eviction run may take, from maxmemory-eviction-tenacity. As in Redis: linear up to half a millisecond at 10, then 15 % more per step, and unlimited at 100.</summary>
     private long TimeLimit()
     {
         int tenacity = _engine.Settings.MaxMemoryEvictionTenacity;

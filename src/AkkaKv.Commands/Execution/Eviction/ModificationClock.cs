@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Execution.Eviction;
 /// <summary>Under the LRM policies the access clock of a key is the time of its last change. Reads, and writes that change nothing, leave it alone.</summary>
 internal static class ModificationClock
 {
-    /// <summary>The running command has changed or removed the key.</summary>
+    /// <summary>Updates the access clock of a key that the running command has changed, if the key still exists.</summary>
     public static void Set(CommandContext context, Database database, ReadOnlySpan<byte> key)
     {
         // RESTORE has set the clock itself, from IDLETIME if that was given.

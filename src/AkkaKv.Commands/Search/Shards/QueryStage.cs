@@ -7,20 +7,20 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Commands.Search.Shards;
 
 /// <summary>A router's request for one stage of a query; see <see cref="ShardQueryProtocol"/>.</summary>
-/// <param name="Name">The stage.</param>
+/// <param name="Name">The name of the query stage: BEGIN, SCORE or MERGE.</param>
 /// <param name="Fingerprint">The fingerprint of the index definition that produced the inputs.</param>
-/// <param name="Inputs">The statistics or parts of all shards.</param>
+/// <param name="Inputs">The text statistics or partial results from all shards.</param>
 internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemory<byte>[] Inputs)
 {
-    /// <summary>A command's name, its index and its query.</summary>
+    /// <summary>The minimum number of arguments of a client's search request: the command name, the index and the query.</summary>
     private const int RequestCountMin = 3;
 
     private const int FingerprintBytes = 16;
 
-    /// <summary>Where the client's own request begins.</summary>
+    /// <summary>The argument index at which the client's own request begins inside the router's request.</summary>
     public int RequestAt => ShardQueryProtocol.HeadCount + Inputs.Length;
 
-    /// <summary>Null if the running command is a whole query.</summary>
+    /// <summary>Parses a router's request for one query stage; null if the running command is a whole query.</summary>
     /// <exception cref="SearchException">The request is not in the form that a router sends.</exception>
     public static QueryStage? Read(CommandContext context)
     {
@@ -46,7 +46,7 @@ internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemor
         return new QueryStage(context.Name(3), context.Name(4), inputs);
     }
 
-    /// <summary>Equal at shards that define an index alike. It includes the index's own name, which an alias hides.</summary>
+    /// <summary>A fingerprint of an index definition, equal on shards that define the index alike. It includes the index's own name, which an alias hides.</summary>
     public static string FingerprintOf(IndexDefinition index)
     {
         var words = new OwnedArguments(DefinitionWriter.ToArguments(index with { SkipsInitialScan = false }));

@@ -6,10 +6,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Search.Shards;
 
 /// <summary>The slots that one query searches: all that the shard owns when the request arrives.</summary>
-/// <remarks>
-/// The right to serve them is needed on arrival, as for any read: it shows that this node has every write that was acknowledged before. Afterwards the slots
-/// only have to keep their keys. A slot that arrives later stays hidden, since the query may be past some of its keys.
-/// </remarks>
+/// <remarks>A query needs the right to serve its slots on arrival, as any read does: that right shows that this node has every write acknowledged earlier. Afterwards the slots only have to keep their keys. A slot that arrives later stays hidden, since the query may be past some of its keys.</remarks>
 internal sealed class SearchedSlots
 {
     private const string Moving = "TRYAGAIN Slots of this shard are changing their owner; no partial result is given";
@@ -18,7 +15,7 @@ internal sealed class SearchedSlots
     private readonly IReadOnlyList<SlotSpan> _spans;
     private SlotMap _checkedMap;
 
-    /// <exception cref="SearchException">Another master may serve some of the slots.</exception>
+    /// <exception cref="SearchException">Another master may still serve some of the slots to search.</exception>
     public SearchedSlots(ClusterState cluster, long monotonicMs)
     {
         SlotMap map = RequireAny(cluster);
@@ -32,12 +29,10 @@ internal sealed class SearchedSlots
         Filter = cluster.OwnsAll ? null : slot => map.IndexOfOwner(slot) == shard;
     }
 
-    /// <summary>For <see cref="QueryScope.Slots"/>.</summary>
+    /// <summary>The filter that restricts a query to the searched slots, for <see cref="QueryScope.Slots"/>.</summary>
     public SlotFilter? Filter { get; }
 
-    /// <summary>
-    /// The map, if it gives this shard slots. A router may still ask a node that has lost its slots or its disk, and that node's definitions do not count.
-    /// </summary>
+    /// <summary>Returns the slot map, or throws if the map gives this shard no slots. A router may still ask a node that has lost its slots or its disk, and that node's index definitions do not count.</summary>
     public static SlotMap RequireAny(ClusterState cluster) =>
         cluster.HasSlots ? cluster.NewestMap! : throw new SearchException("TRYAGAIN A shard's master does not have its slots; no partial result is given");
 
@@ -57,7 +52,7 @@ internal sealed class SearchedSlots
 
     public override string ToString() => Describe(_spans);
 
-    /// <summary>A span includes the slot map version that assigned it, so a span that left and returned compares as different.</summary>
+    /// <summary>Throws if a searched slot has moved away. A slot span includes the map version that assigned it, so a span that left and returned is detected too.</summary>
     private void Check()
     {
         SlotMap map = _cluster.NewestMap!;

@@ -6,14 +6,11 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search.Shards;
 
-/// <summary>
-/// Commands that change definitions, at one of several shards. All shards must define their indexes alike, so only a router and the cluster's own tools may
-/// send them.
-/// </summary>
+/// <summary>Handles commands that change search index definitions in a cluster with several shards. All shards must define their indexes alike, so only a router and the cluster's own tools may send these commands.</summary>
 internal static class ShardDefinitionCommands
 {
     /// <summary>A handler that answers a router with the shard's slots, whether the change was in effect already, and the usual reply.</summary>
-    /// <param name="change">Makes the change, or throws a <see cref="SearchException"/>.</param>
+    /// <param name="change">The handler that changes the index definition, or throws a <see cref="SearchException"/>.</param>
     /// <param name="isInEffect">Whether <paramref name="change"/> would fail only because it was made before. Null if a repetition succeeds anyway.</param>
     public static CommandHandler Of(CommandHandler change, Func<CommandContext, bool>? isInEffect = null)
     {
@@ -62,7 +59,7 @@ internal static class ShardDefinitionCommands
     /// <summary>Whether FT.ALIASDEL is already in effect.</summary>
     public static bool LacksAlias(CommandContext context) => !context.Engine.Indexes.HasAlias(context.Name(1));
 
-    /// <summary>A replication stream or a file, a slot move, or a restore, which visits every shard itself.</summary>
+    /// <summary>Whether a session carries a replication stream, a file, a slot move, or a restore, which visits every shard itself.</summary>
     private static bool IsInternal(ClientSession session) =>
         session is { Kind: SessionKind.Master } or { Import: not null } or { IsBackupTool: true } or { IsImportSource: true };
 

@@ -16,7 +16,7 @@ internal delegate IQueryRequest RequestReader(CommandContext context, in Argumen
 /// </summary>
 internal static class ShardQueries
 {
-    /// <summary>The router and the merging master each hold all parts, more than once.</summary>
+    /// <summary>The size limit for a shard's partial query result. The router and the merging master each hold the partial results of all shards, more than once.</summary>
     private const long PartBytesMax = 256 * 1024 * 1024;
 
     private const string Redefined = "TRYAGAIN The index has been changed during the query";
@@ -117,7 +117,7 @@ internal static class ShardQueries
         }
     }
 
-    /// <summary>A cursor's id names a slot of this shard, by which routers find it.</summary>
+    /// <summary>Merges the partial results of all shards into the client's reply. A cursor's id includes a slot of this shard, by which routers find the cursor.</summary>
     private static void Merge(CommandContext context, ClusterState cluster, QueryStage stage, IQueryRequest request)
     {
         SearchedSlots.RequireAny(cluster);

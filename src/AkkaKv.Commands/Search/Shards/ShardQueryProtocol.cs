@@ -11,18 +11,18 @@ namespace AkkaKv.Commands.Search.Shards;
 /// </remarks>
 public static class ShardQueryProtocol
 {
-    /// <summary>Sent instead of the query. It is not a valid query in any dialect.</summary>
+    /// <summary>The argument that a router sends instead of the query text to mark a request for one query stage. It is not a valid query in any dialect.</summary>
     public const string Marker = "@@shard";
 
-    /// <summary>The first stage, without inputs. A query that uses scores gives text statistics, any other its part.</summary>
+    /// <summary>The first stage of a sharded query, without inputs. The master returns text statistics if the query uses scores, and otherwise its partial result.</summary>
     public const string Begin = "BEGIN";
 
-    /// <summary>The inputs are the statistics of all shards, and the master gives its part.</summary>
+    /// <summary>The scoring stage of a sharded query: the master gets the text statistics of all shards and returns its partial result.</summary>
     public const string Score = "SCORE";
 
-    /// <summary>The inputs are the parts of all shards, and the master gives the client's reply.</summary>
+    /// <summary>The last stage of a sharded query: one master gets the partial results of all shards and returns the client's reply.</summary>
     public const string Merge = "MERGE";
 
-    /// <summary>How many arguments precede the inputs.</summary>
+    /// <summary>The number of arguments that precede the inputs in a router's request for a query stage.</summary>
     public const int HeadCount = 6;
 }
