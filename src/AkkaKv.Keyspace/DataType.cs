@@ -5,22 +5,22 @@ namespace AkkaKv.Keyspace;
 /// </summary>
 public enum DataType : byte
 {
-    /// <summary>Bytes, at most 512 MB.</summary>
+    /// <summary>The string type: up to 512 MB of bytes.</summary>
     String = 0,
 
-    /// <summary>A sequence of strings.</summary>
+    /// <summary>The list type: a sequence of strings.</summary>
     List = 1,
 
-    /// <summary>Unordered distinct strings.</summary>
+    /// <summary>The set type: unordered distinct strings.</summary>
     Set = 2,
 
-    /// <summary>Distinct strings ordered by a score.</summary>
+    /// <summary>The sorted set type: distinct strings ordered by a score.</summary>
     ZSet = 3,
 
-    /// <summary>Fields with values.</summary>
+    /// <summary>The hash type: fields with values.</summary>
     Hash = 4,
 
-    /// <summary>An append-only log of entries with ids.</summary>
+    /// <summary>The stream type: an append-only log of entries with ids.</summary>
     Stream = 5,
 
     /// <summary>A JSON document.</summary>
@@ -35,12 +35,12 @@ public enum DataType : byte
     /// <summary>A count-min sketch.</summary>
     CountMin = 9,
 
-    /// <summary>The most frequent items of a stream of items.</summary>
+    /// <summary>A top-k list, which tracks the most frequent items.</summary>
     TopK = 10,
 
     /// <summary>A t-digest, which estimates quantiles.</summary>
     TDigest = 11,
 
-    /// <summary>Named vectors that are searched by similarity.</summary>
+    /// <summary>A vector set: named vectors that are searched by similarity.</summary>
     VectorSet = 12,
 }

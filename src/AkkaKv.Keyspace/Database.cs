@@ -44,7 +44,7 @@ public sealed class Database
     /// <summary>Number of keys, expired ones that are still there included.</summary>
     public long Count => Table.Count;
 
-    /// <summary>Number of keys in a group of the store's <see cref="Store.Grouping"/>; 0 without one.</summary>
+    /// <summary>The number of keys in one group (hash slot) of the store's <see cref="Store.Grouping"/>; 0 if the store has no grouping.</summary>
     public long CountOfGroup(int group) => Contents.Groups?[group] ?? 0;
 
     /// <summary>Number of keys that have an expiry.</summary>
@@ -71,10 +71,10 @@ public sealed class Database
     /// <summary>Bytes of the index of expiries.</summary>
     public long ExpiryMemory => Contents.Expiry.Bytes + Contents.ExpiringHashes.Bytes + Contents.ExpiringProducers.Bytes;
 
-    /// <summary>Blocks that <see cref="Compact"/> has moved.</summary>
+    /// <summary>The number of memory blocks that <see cref="Compact"/> has moved.</summary>
     public long CompactionMoves => _compaction.Moved;
 
-    /// <summary>Blocks that <see cref="Compact"/> has looked at and left where they are.</summary>
+    /// <summary>The number of memory blocks that <see cref="Compact"/> has examined and not moved.</summary>
     public long CompactionMisses => _compaction.Kept;
 
     /// <summary>Whether the hash table is being resized. Each change moves a few buckets.</summary>
@@ -258,7 +258,7 @@ public sealed class Database
     }
 
     /// <summary>Removes a key like <see cref="Remove"/>, but leaves freeing a large value to the caller (UNLINK).</summary>
-    /// <param name="key">The key.</param>
+    /// <param name="key">The key to remove.</param>
     /// <param name="remains">The memory that the caller must free, or null.</param>
     public unsafe bool Unlink(ReadOnlySpan<byte> key, out DetachedMemory? remains)
     {
@@ -319,15 +319,15 @@ public sealed class Database
         return true;
     }
 
-    /// <summary>A key at random, each about equally likely; absent if the database is empty.</summary>
-    /// <param name="random">64 random bits.</param>
+    /// <summary>Picks a random key, each about equally likely; the entry is absent if the database is empty.</summary>
+    /// <param name="random">64 random bits that select the key.</param>
     public Entry RandomEntry(ulong random) => Count == 0 ? default : new Entry(TableIteration.Random(Table, random));
 
     /// <summary>The key that expires next; absent if none has an expiry.</summary>
     public Entry NextExpiringEntry => ExpiringCount == 0 ? default : new Entry(Contents.Expiry.ElementAt(0));
 
-    /// <summary>A key with an expiry at random, each equally likely; absent if there is none.</summary>
-    /// <param name="random">64 random bits.</param>
+    /// <summary>Picks a random key that has an expiry, each equally likely; the entry is absent if there is none.</summary>
+    /// <param name="random">64 random bits that select the key.</param>
     public Entry RandomExpiringEntry(ulong random)
     {
         var number = (long)Math.BigMul(random, (ulong)ExpiringCount, out _);
@@ -378,9 +378,7 @@ public sealed class Database
     /// <summary>As <see cref="DeferExpiry"/>, for a hash in the order of <see cref="NextExpiringHash"/>.</summary>
     public void DeferFieldExpiry(ReadOnlySpan<byte> key) => Contents.ExpiringHashes.Defer(key);
 
-    /// <summary>
-    /// Puts some deferred keys back in their order, looking at no more than <paramref name="positions"/> keys. Returns false if none was left.
-    /// </summary>
+    /// <summary>Puts keys whose expiry was deferred back into the expiry order, examining at most <paramref name="positions"/> keys. Returns false if no deferred key was left.</summary>
     public bool ResumeExpiry(int positions)
     {
         if (!Contents.ExpiringHashes.TryGetDeferred(out var key))
@@ -424,10 +422,10 @@ public sealed class Database
     public DetachedMemory ClearDetached() => new(ExchangeForEmpty());
 
     /// <summary>Adds a new key with a non-string value and returns the value's location.</summary>
-    /// <param name="key">The key.</param>
+    /// <param name="key">The key to add.</param>
     /// <param name="type">The value's type.</param>
     /// <param name="layout">The value's memory layout.</param>
-    /// <param name="content">Its bytes: packed, or the root of a structure.</param>
+    /// <param name="content">The value's bytes: a packed encoding, or the root of a structure.</param>
     internal ValueLocation Create(ReadOnlySpan<byte> key, DataType type, ValueLayout layout, ReadOnlySpan<byte> content)
     {
         CheckLength(key.Length);

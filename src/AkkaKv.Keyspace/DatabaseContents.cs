@@ -42,7 +42,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
 
     public NativeHeap Heap { get; }
 
-    /// <summary>The number of keys in each group; null if the store has no grouping.</summary>
+    /// <summary>The number of keys in each key group (hash slot); null if the store has no grouping.</summary>
     public KeyGroupCounts? Groups { get; private set; }
 
     public HashTable Table { get; }
@@ -55,16 +55,16 @@ internal sealed unsafe class DatabaseContents : IDisposable
     /// <summary>The streams that have idempotent ids, in the order in which these expire.</summary>
     public ExpiringHashes ExpiringProducers { get; }
 
-    /// <summary>All entries, each once, while nothing changes.</summary>
+    /// <summary>Enumerates each entry of the database once. The database must not change meanwhile.</summary>
     public TableEnumerator Entries => new(_root);
 
-    /// <summary>The snapshots that walk these contents.</summary>
+    /// <summary>The snapshots that are iterating over this database's contents.</summary>
     public SnapshotMarks Marks { get; }
 
-    /// <summary>Values that were taken out and are not freed yet.</summary>
+    /// <summary>Holds the values that were removed from the database and are not freed yet.</summary>
     public ValueReclaimer Reclaimer { get; }
 
-    /// <summary>Bytes of native memory in use.</summary>
+    /// <summary>Bytes of native memory that the database uses.</summary>
     public long UsedBytes => Heap.UsedBytes;
 
     /// <summary>Bytes of native memory taken from the operating system.</summary>
@@ -156,7 +156,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         }
     }
 
-    /// <summary>Adds a reference, which needs its own call to <see cref="Dispose"/>.</summary>
+    /// <summary>Adds a reference to the database's contents, which needs its own call to <see cref="Dispose"/>.</summary>
     public void Retain() => Interlocked.Increment(ref _owners);
 
     public void Dispose()

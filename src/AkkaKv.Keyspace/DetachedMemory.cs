@@ -50,13 +50,13 @@ public sealed unsafe class DetachedMemory : IDisposable
         Bytes = (long)size;
     }
 
-    /// <summary>Bytes that wait to be freed.</summary>
+    /// <summary>Bytes of detached memory that wait to be freed.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Keys that the memory belonged to (INFO's lazyfree_pending_objects).</summary>
+    /// <summary>The number of keys that the detached memory belonged to (INFO's lazyfree_pending_objects).</summary>
     public long Keys { get; private set; }
 
-    /// <summary>Frees the memory, on any thread.</summary>
+    /// <summary>Frees the detached memory. May be called on any thread.</summary>
     public void Dispose()
     {
         foreach (var contents in _contents)

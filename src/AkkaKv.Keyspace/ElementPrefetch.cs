@@ -10,10 +10,10 @@ namespace AkkaKv.Keyspace;
 /// </summary>
 public sealed unsafe class ElementPrefetch
 {
-    /// <summary>How many elements are worth loading together.</summary>
+    /// <summary>The most elements that are worth prefetching together.</summary>
     public const int ElementsMax = KeyPrefetch.KeysMax;
 
-    // A value with fewer elements is in the CPU caches anyway.
+    // A value with fewer elements than this is not prefetched, because it is in the CPU caches anyway.
     private const long ElementsWorthLoading = 2048;
 
     private readonly ulong[] _hashes = new ulong[ElementsMax];

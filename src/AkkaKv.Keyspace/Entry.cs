@@ -25,13 +25,13 @@ public readonly unsafe struct Entry
         _slot = slot;
     }
 
-    /// <summary>Whether there is such a key.</summary>
+    /// <summary>Whether the key that was looked up exists.</summary>
     public bool Exists => !_block.IsNull;
 
-    /// <summary>The key.</summary>
+    /// <summary>The name of the entry's key.</summary>
     public ReadOnlySpan<byte> Key => _block.Key;
 
-    /// <summary>The type of the value.</summary>
+    /// <summary>The data type of the key's value.</summary>
     public DataType Type => _block.Type;
 
     /// <summary>When the key expires, in Unix milliseconds, or <see cref="Database.NoExpiry"/>.</summary>

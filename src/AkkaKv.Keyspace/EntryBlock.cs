@@ -36,7 +36,7 @@ internal readonly unsafe struct EntryBlock
     private const byte ExpirySpaceFlag = 1;
     private const byte WideFlag = 2;
 
-    // These masks include Wide, because in a narrow header the same bits are part of the size.
+    // The flag masks below include Wide, because in a narrow header the same bits are part of the size.
     private const byte LongKeyFlags = WideFlag | 4;
     private const byte OutlinedFlags = WideFlag | 8;
     private const byte NarrowSizeMask = 0xFC;
@@ -72,14 +72,14 @@ internal readonly unsafe struct EntryBlock
 
     public byte SizeClass => IsWide ? _block[2] : SizeClasses.ClassOf(NarrowSize);
 
-    /// <summary>One bit for each snapshot of the database; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
+    /// <summary>The entry's visited marks, one bit for each running snapshot; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
     public byte SnapshotMarks
     {
         get => _block[3];
         set => _block[3] = value;
     }
 
-    /// <summary>Sets one snapshot's bit in the marks.</summary>
+    /// <summary>Sets one snapshot's bit in the entry's visited marks.</summary>
     public void Mark(byte bit, byte marks) => _block[3] = (byte)((_block[3] & ~bit) | (marks & bit));
 
     public bool HasExpirySpace => (_block[1] & ExpirySpaceFlag) != 0;
@@ -169,7 +169,7 @@ internal readonly unsafe struct EntryBlock
 
     private int NarrowSize => (_block[1] & NarrowSizeMask) + SizeClasses.Step;
 
-    /// <summary>The address after the fixed header and the expiry.</summary>
+    /// <summary>The address after the entry's fixed header and expiry.</summary>
     private byte* Tail
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -229,9 +229,9 @@ internal readonly unsafe struct EntryBlock
     /// is copied and an out-of-line value is handed over, so free this block with <see cref="FreeHead"/> afterwards.
     /// </summary>
     /// <param name="owner">The heap that this entry is in.</param>
-    /// <param name="heap">The heap that the successor shall be in.</param>
-    /// <param name="key">The successor's key.</param>
-    /// <param name="expirySpace">Whether the successor has room for an expiry, which is not set.</param>
+    /// <param name="heap">The heap in which to allocate the replacement entry.</param>
+    /// <param name="key">The key of the replacement entry.</param>
+    /// <param name="expirySpace">Whether the replacement entry has room for an expiry. The expiry is not set.</param>
     public EntryBlock Successor(NativeHeap owner, NativeHeap heap, ReadOnlySpan<byte> key, bool expirySpace)
     {
         EntryBlock next;

@@ -1,15 +1,14 @@
 namespace AkkaKv.Keyspace;
 
-/// <summary>How many keys of a database are in each group.</summary>
+/// <summary>Counts a database's keys per key group (hash slot).</summary>
 internal sealed class KeyGroupCounts(KeyGrouping grouping)
 {
-    // Most databases of a store never have a key.
+    // Allocated with the first key, because most databases of a store never have one.
     private int[] _counts = [];
 
     /// <summary>How the keys are grouped.</summary>
     public KeyGrouping Grouping => grouping;
 
-    /// <summary>The number of keys of a group.</summary>
     public int this[int group] => _counts.Length == 0 ? 0 : _counts[group];
 
     /// <summary>Counts an added key.</summary>

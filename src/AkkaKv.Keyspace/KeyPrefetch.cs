@@ -12,13 +12,13 @@ public sealed class KeyPrefetch
     /// <summary>How many keys are worth prefetching together: their cache lines must still be in L1 when they are used.</summary>
     public const int KeysMax = 32;
 
-    // A database with fewer keys is in the CPU caches anyway.
+    // A database with fewer keys than this is not prefetched, because it is in the CPU caches anyway.
     private const long KeysWorthLoading = 2048;
 
     private readonly ulong[] _hashes = new ulong[KeysMax];
     private int _count;
 
-    /// <summary>Whether looking ahead is worth its cost.</summary>
+    /// <summary>Whether the database has enough keys for prefetching to pay off.</summary>
     public static bool IsWorthwhile(Database database) => database.Count >= KeysWorthLoading;
 
     /// <summary>Prefetches the bucket of a key. Returns false and does nothing if <see cref="KeysMax"/> were already added.</summary>

@@ -100,7 +100,7 @@ public static class KeyTransfers
 
         if (source.IsStructured)
         {
-            // The blocks of a structure belong to the database's heap.
+            // A structured value must be copied, because its blocks belong to the source database's heap.
             var copy = Copy(source, key, target.Contents.Heap, contents.Hasher);
             contents.TakeOut(hash, slot);
             contents.Reclaimer.Free(source);

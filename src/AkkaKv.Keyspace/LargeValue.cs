@@ -15,7 +15,7 @@ namespace AkkaKv.Keyspace;
 /// </remarks>
 public sealed unsafe class LargeValue : MemoryManager<byte>
 {
-    /// <summary>Shorter values are copied, which is cheaper than a buffer of their own.</summary>
+    /// <summary>The smallest value that gets its own receive buffer. Copying a shorter value is cheaper.</summary>
     public const int LengthMin = 32 * 1024;
 
     private const int LineEndLength = 2;
@@ -42,10 +42,10 @@ public sealed unsafe class LargeValue : MemoryManager<byte>
     /// <summary>Whether a store has taken ownership of the memory.</summary>
     public bool IsTaken => _block == null;
 
-    /// <summary>The address of the value's bytes.</summary>
+    /// <summary>The address of the received value's bytes.</summary>
     public nint Address => (nint)LargeBlock.Content(_block);
 
-    /// <summary>Adds a reference; false if the last one was already released.</summary>
+    /// <summary>Adds a reference to the buffer; false if the last reference was already released.</summary>
     public bool TryUse()
     {
         for (var users = Volatile.Read(ref _users); users > 0; users = Volatile.Read(ref _users))
@@ -59,7 +59,7 @@ public sealed unsafe class LargeValue : MemoryManager<byte>
         return false;
     }
 
-    /// <summary>Releases one reference.</summary>
+    /// <summary>Releases one reference to the buffer.</summary>
     public void Release()
     {
         if (Interlocked.Decrement(ref _users) == 0)

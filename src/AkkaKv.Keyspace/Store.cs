@@ -19,7 +19,7 @@ public sealed class Store : IDisposable
     private KeyHasher _hasher;
 
     /// <summary>Makes a store of empty databases. The order of its keys depends on the seed alone.</summary>
-    /// <param name="databaseCount">1 or more; Redis has 16.</param>
+    /// <param name="databaseCount">The number of databases, at least 1; Redis has 16.</param>
     /// <param name="hashSeed">Seeds the hash function. A client that knows it can choose keys that collide.</param>
     /// <param name="freesElsewhere">Disposes freed memory on another thread; if null, memory is returned at once.</param>
     public Store(int databaseCount, ulong hashSeed, Action<DetachedMemory>? freesElsewhere = null)
@@ -27,10 +27,10 @@ public sealed class Store : IDisposable
     {
     }
 
-    /// <param name="databaseCount">1 or more.</param>
+    /// <param name="databaseCount">The number of databases, at least 1.</param>
     /// <param name="hashSeed">Seeds the hash function.</param>
     /// <param name="guarded">Poisons freed memory and throws at wrong uses of it: for tests, slow.</param>
-    /// <param name="source">Where memory comes from; null: the operating system.</param>
+    /// <param name="source">The source of the store's memory; null for the operating system.</param>
     /// <param name="freesElsewhere">Disposes freed memory on another thread; if null, memory is returned at once.</param>
     internal Store(int databaseCount, ulong hashSeed, bool guarded, MemorySource? source = null, Action<DetachedMemory>? freesElsewhere = null)
     {
@@ -88,7 +88,7 @@ public sealed class Store : IDisposable
         }
     }
 
-    /// <summary>Number of databases.</summary>
+    /// <summary>The number of databases in the store.</summary>
     public int DatabaseCount => _databases.Length;
 
     /// <summary>
@@ -190,7 +190,7 @@ public sealed class Store : IDisposable
         return new StoreMemory(UsedMemory, active, resident, reserved, large);
     }
 
-    /// <summary>The blocks of each size that is in use, by ascending size.</summary>
+    /// <summary>Reports the slab usage of each block size in use, by ascending size.</summary>
     public IReadOnlyList<BlockSizeMemory> DescribeBlockSizes()
     {
         var sizes = new List<BlockSizeMemory>();

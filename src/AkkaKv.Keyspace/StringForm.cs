@@ -6,12 +6,12 @@ namespace AkkaKv.Keyspace;
 /// </summary>
 public enum StringForm : byte
 {
-    /// <summary>Written as a whole: "int", "embstr" or "raw" by its content.</summary>
+    /// <summary>The string was written as a whole, so its encoding is "int", "embstr" or "raw" by its content.</summary>
     Plain = 0,
 
-    /// <summary>Changed in place (APPEND, SETRANGE, SETBIT): "raw".</summary>
+    /// <summary>The string was changed in place (APPEND, SETRANGE, SETBIT), so its encoding is "raw".</summary>
     Raw = 1,
 
-    /// <summary>Written as a whole by a command whose result Redis does not try to store as a number (INCRBYFLOAT): "embstr" or "raw" by its length.</summary>
+    /// <summary>The string was written by a command whose result Redis does not try to store as a number (INCRBYFLOAT), so its encoding is "embstr" or "raw" by its length.</summary>
     Text = 2,
 }

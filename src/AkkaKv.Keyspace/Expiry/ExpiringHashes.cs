@@ -11,7 +11,7 @@ namespace AkkaKv.Keyspace.Expiry;
 /// </summary>
 internal sealed unsafe class ExpiringHashes : IDisposable
 {
-    /// <summary>Later than any field expiry, and exactly representable as a score.</summary>
+    /// <summary>The score of a hash whose expiry is deferred: later than any field expiry, and exactly representable as a double.</summary>
     private const long DeferredMs = 1L << 62;
 
     private readonly SortedSetRoot* _root = (SortedSetRoot*)NativeMemory.AllocZeroed((nuint)sizeof(SortedSetRoot));
@@ -22,10 +22,10 @@ internal sealed unsafe class ExpiringHashes : IDisposable
         _hashes = new LargeSortedSet(_root, heap, hasher);
     }
 
-    /// <summary>Number of hashes.</summary>
+    /// <summary>The number of hashes that have expiring fields.</summary>
     public long Count => _root->Tree.Count;
 
-    /// <summary>Bytes of native memory that this takes.</summary>
+    /// <summary>Bytes of native memory that the index of expiring hashes takes.</summary>
     public long Bytes => _root->Bytes;
 
     /// <summary>When the next field expires, Unix milliseconds, or <see cref="Database.NoExpiry"/>.</summary>
@@ -51,10 +51,10 @@ internal sealed unsafe class ExpiringHashes : IDisposable
         }
     }
 
-    /// <summary>Moves a hash to the end of the order until <see cref="Set"/> is called for it.</summary>
+    /// <summary>Moves a hash to the end of the expiry order until <see cref="Set"/> is called for it.</summary>
     public void Defer(ReadOnlySpan<byte> key) => Set(key, DeferredMs);
 
-    /// <summary>The key of a hash that was deferred; false if there is none.</summary>
+    /// <summary>Gets the key of a hash whose field expiry was deferred; false if there is none.</summary>
     public bool TryGetDeferred(out ReadOnlySpan<byte> key)
     {
         var isDeferred = Count > 0 && (long)_hashes.Tree.At(Count - 1).Score == DeferredMs;
@@ -65,6 +65,6 @@ internal sealed unsafe class ExpiringHashes : IDisposable
     /// <summary>Removes a hash that has no expiring fields left, or whose key was removed.</summary>
     public void Remove(ReadOnlySpan<byte> key) => _hashes.Remove(_hashes.Find(key));
 
-    /// <summary>Frees the root. Everything else is in the database's heap and is freed with it.</summary>
+    /// <summary>Frees the root of the expiry index. The rest is in the database's heap and is freed with that heap.</summary>
     public void Dispose() => NativeMemory.Free(_root);
 }

@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Expiry;
 /// </summary>
 internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 {
-    /// <summary>Bytes that each entry takes here.</summary>
+    /// <summary>Bytes that each entry takes in the expiry index.</summary>
     public const int BytesPerEntry = 16;
 
     private const int PageShift = 12;
@@ -31,7 +31,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     /// <summary>Number of entries that have an expiry.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Bytes of native memory that the index takes.</summary>
+    /// <summary>Bytes of native memory that the expiry index takes.</summary>
     public long Bytes => _pages.Count == 0 ? 0
         : LargeBlock.CostOf((long)_firstPageCapacity * BytesPerEntry) + ((_pages.Count - 1L) * PagePool.PageSize);
 
@@ -162,10 +162,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         return found;
     }
 
-    /// <summary>An entry with an expiry, for sampling: any number below <see cref="Count"/>.</summary>
+    /// <summary>Gets an entry with an expiry by its position below <see cref="Count"/>, for random sampling.</summary>
     public EntryBlock ElementAt(long number) => At((uint)number)->Entry;
 
-    /// <summary>Frees the index, but not the entries.</summary>
+    /// <summary>Frees the expiry index, but not the entries.</summary>
     public void Dispose()
     {
         Count = 0;

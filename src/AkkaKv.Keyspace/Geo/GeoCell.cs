@@ -4,8 +4,8 @@ namespace AkkaKv.Keyspace.Geo;
 /// A geohash cell: longitude and latitude are each halved <see cref="Step"/> times and their bits interleaved, with latitude in the lowest bit. At
 /// <see cref="MaxStep"/> the bits are a member's score, as in Redis.
 /// </summary>
-/// <param name="Bits">The bits of both coordinates.</param>
-/// <param name="Step">How many bits of each; 0: no cell.</param>
+/// <param name="Bits">The interleaved bits of longitude and latitude.</param>
+/// <param name="Step">The number of bits per coordinate; 0 means no cell.</param>
 public readonly record struct GeoCell(ulong Bits, int Step)
 {
     /// <summary>Bits of each coordinate in a score.</summary>
@@ -14,23 +14,23 @@ public readonly record struct GeoCell(ulong Bits, int Step)
     /// <summary>The greatest latitude that can be stored: that of a square Mercator map (EPSG:900913).</summary>
     public const double LatitudeMax = 85.05112878;
 
-    /// <summary>The greatest longitude.</summary>
+    /// <summary>The greatest longitude that can be stored, in degrees.</summary>
     public const double LongitudeMax = 180;
 
     private const ulong LatitudeBits = 0x5555555555555555;
     private const ulong LongitudeBits = 0xAAAAAAAAAAAAAAAA;
 
-    /// <summary>Whether there is no cell.</summary>
+    /// <summary>Whether this value represents no geohash cell.</summary>
     public bool IsNone => Step == 0;
 
-    /// <summary>The lowest score in the cell.</summary>
+    /// <summary>The lowest sorted set score in the geohash cell.</summary>
     public ulong FirstScore => Bits << (2 * (MaxStep - Step));
 
     /// <summary>The first score after the cell (exclusive upper bound).</summary>
     public ulong EndScore => (Bits + 1) << (2 * (MaxStep - Step));
 
-    /// <summary>The cell that a point lies in.</summary>
-    /// <param name="point">The point.</param>
+    /// <summary>Computes the geohash cell that contains a point.</summary>
+    /// <param name="point">The longitude and latitude to encode.</param>
     /// <param name="step">The precision, in bits per coordinate.</param>
     /// <param name="latitudeMax">The latitude range is from minus to plus this value.</param>
     public static GeoCell Of(GeoPoint point, int step, double latitudeMax = LatitudeMax)
@@ -59,7 +59,7 @@ public readonly record struct GeoCell(ulong Bits, int Step)
         }
     }
 
-    /// <summary>The middle: the position of a member with this score.</summary>
+    /// <summary>The centre of the geohash cell, which is reported as the position of a member with this score.</summary>
     public GeoPoint Center
     {
         get
@@ -88,7 +88,7 @@ public readonly record struct GeoCell(ulong Bits, int Step)
         _ => ((own | others) - (others + 1)) & mask,
     };
 
-    /// <summary>Puts a zero before each bit.</summary>
+    /// <summary>Inserts a zero before each bit of a coordinate, for interleaving.</summary>
     private static ulong Spread(uint bits)
     {
         ulong value = bits;
@@ -99,7 +99,7 @@ public readonly record struct GeoCell(ulong Bits, int Step)
         return (value | (value << 1)) & LatitudeBits;
     }
 
-    /// <summary>Takes every second bit.</summary>
+    /// <summary>Extracts every second bit, which is one coordinate of an interleaved geohash.</summary>
     private static uint Gather(ulong bits)
     {
         ulong value = bits & LatitudeBits;
@@ -123,5 +123,5 @@ public readonly record struct GeoCell(ulong Bits, int Step)
 /// <summary>A point on the earth's surface, in degrees.</summary>
 public readonly record struct GeoPoint(double Longitude, double Latitude);
 
-/// <summary>Borders in degrees.</summary>
+/// <summary>A geographic bounding box, in degrees.</summary>
 public readonly record struct GeoBounds(double West, double South, double East, double North);

@@ -28,7 +28,7 @@ internal sealed unsafe class BlockGuard
         content.Fill(Poison);
     }
 
-    /// <summary>Records that a block came back; throws if it was not in use.</summary>
+    /// <summary>Records that a slab block was freed; throws if it was not in use.</summary>
     public void Freed(byte* block, int size)
     {
         if (!_inUse.Remove((nint)block, out var taken) || taken != size)

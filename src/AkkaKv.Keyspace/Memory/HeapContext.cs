@@ -1,12 +1,12 @@
 namespace AkkaKv.Keyspace.Memory;
 
 /// <summary>State shared by the heaps of one store. Used by the store's thread; a heap that leaves the store gets its own context.</summary>
-/// <param name="source">Where memory comes from.</param>
-/// <param name="reserve">The fallback when the source is exhausted; null for none.</param>
-/// <param name="freesElsewhere">See <see cref="FreesElsewhere"/>.</param>
+/// <param name="source">The source from which the heaps allocate memory.</param>
+/// <param name="reserve">The emergency memory used when the source is exhausted; null for none.</param>
+/// <param name="freesElsewhere">Disposes freed memory on another thread; if null, memory is returned at once.</param>
 internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = null, Action<DetachedMemory>? freesElsewhere = null)
 {
-    /// <summary>Where memory comes from.</summary>
+    /// <summary>The source from which the heaps allocate memory.</summary>
     public MemorySource Source => source;
 
     /// <summary>Bytes in use in all heaps of the context.</summary>
@@ -18,7 +18,7 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     /// <summary>The access clock that new entries begin with.</summary>
     public uint NewEntryClock { get; set; }
 
-    /// <summary>See <see cref="Store.Offered"/>.</summary>
+    /// <summary>A received large value whose buffer the store may take over; see <see cref="Store.Offered"/>.</summary>
     public LargeValue? Offered { get; set; }
 
     /// <summary>
@@ -40,7 +40,7 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
         }
     }
 
-    /// <summary>Maps a chunk of pages.</summary>
+    /// <summary>Maps a chunk of pages from the operating system, or takes one from the reserve.</summary>
     /// <exception cref="OutOfMemoryException">Memory is exhausted.</exception>
     public unsafe byte* MapChunk() => reserve == null ? source.Map(PagePool.ChunkSize) : reserve.Take();
 }

@@ -20,7 +20,7 @@ internal unsafe struct LargeBlock
     public LargeBlock* Previous;
     public LargeBlock* Next;
 
-    /// <summary>Bytes of content.</summary>
+    /// <summary>The block's capacity in bytes, excluding the header.</summary>
     public long Capacity;
 
     /// <summary>The number of references besides the owner's: readers (<see cref="SharedValue"/>).</summary>
@@ -29,7 +29,7 @@ internal unsafe struct LargeBlock
     /// <summary>The header of the block whose content starts at <paramref name="content"/>.</summary>
     public static LargeBlock* Of(byte* content) => (LargeBlock*)(content - HeaderSize);
 
-    /// <summary>The content after a header.</summary>
+    /// <summary>The address of the content that follows a large block's header.</summary>
     public static byte* Content(LargeBlock* block) => (byte*)block + HeaderSize;
 
     /// <summary>Bytes that a block of this capacity takes, including the header, malloc's own word and its rounding.</summary>
@@ -61,7 +61,7 @@ internal unsafe struct LargeBlock
         return block;
     }
 
-    /// <summary>Adds a reference. Its holder frees the block in the same way as the owner.</summary>
+    /// <summary>Adds a reference to a large block. The holder of the reference frees the block in the same way as the owner.</summary>
     public static void Share(LargeBlock* block) => Interlocked.Increment(ref block->_others);
 
     /// <summary>Whether a reader holds the block, so that it must not change. Once false, it stays false until the owner shares the block again.</summary>

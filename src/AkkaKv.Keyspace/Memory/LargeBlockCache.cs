@@ -8,10 +8,10 @@ namespace AkkaKv.Keyspace.Memory;
 /// </summary>
 internal sealed unsafe class LargeBlockCache(MemorySource source)
 {
-    /// <summary>Smaller blocks are cached by malloc itself.</summary>
+    /// <summary>The smallest block size that is cached. Smaller blocks are cached by malloc itself.</summary>
     private const nuint SizeMin = 64 * 1024;
 
-    /// <summary>Larger blocks are not cached.</summary>
+    /// <summary>The largest block size that is cached.</summary>
     private const nuint SizeMax = 16 * 1024 * 1024;
 
     /// <summary>The most bytes that the cache holds.</summary>
@@ -39,7 +39,7 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
         return (size + step - 1) & ~(step - 1);
     }
 
-    /// <summary>A block of a rounded size, with any content; null if there is none.</summary>
+    /// <summary>Takes a cached block of a rounded size, with undefined content; null if there is none.</summary>
     public byte* Take(nuint size)
     {
         if (size is < SizeMin or > SizeMax || _bytes == 0)

@@ -24,13 +24,13 @@ internal sealed unsafe class MemoryCompaction(Database database)
     // The expiry tree of the hash being compacted, which points to its expiring fields.
     private TreeRoot* _expiries;
 
-    /// <summary>Blocks that were moved.</summary>
+    /// <summary>The number of blocks that compaction has moved.</summary>
     public long Moved { get; private set; }
 
-    /// <summary>Blocks that were looked at and stay.</summary>
+    /// <summary>The number of blocks that compaction has examined and not moved.</summary>
     public long Kept { get; private set; }
 
-    /// <summary>Looks at some more blocks, about as many as <paramref name="budget"/>. True: one pass through the database is complete.</summary>
+    /// <summary>Continues compaction for about <paramref name="budget"/> blocks. Returns true when one pass through the database is complete.</summary>
     public bool Continue(ref int budget)
     {
         if (database.Contents != _contents || (_cursor == 0 && _largeValues.Count == 0))
@@ -161,7 +161,7 @@ internal sealed unsafe class MemoryCompaction(Database database)
     private static TreeRoot* ExpiriesOf(EntryBlock entry) =>
         entry.HasExpiringFields && entry.IsStructured ? &((ExpiringHashRoot*)entry.ValueAddress)->Expiries : null;
 
-    /// <summary>The table of a value whose elements nothing else points at; null if it has none.</summary>
+    /// <summary>The hash table of a value's elements, if compaction may move them; otherwise null.</summary>
     private static TableRoot* MovableElements(EntryBlock entry) => entry.IsStructured ? ValueTypes.StructureOf(entry).MovableElementsOf(entry) : null;
 
     private ref struct Pass

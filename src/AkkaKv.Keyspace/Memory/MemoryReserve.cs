@@ -25,8 +25,8 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
         }
     }
 
-    /// <summary>A chunk from the system, or from the reserve if that refuses.</summary>
-    /// <exception cref="OutOfMemoryException">The reserve is used up, too.</exception>
+    /// <summary>Takes a chunk of memory from the system, or from the reserve if the system has none.</summary>
+    /// <exception cref="OutOfMemoryException">Both the system's memory and the reserve are exhausted.</exception>
     public byte* Take()
     {
         if (!_isStarted)
@@ -67,7 +67,7 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
         }
         catch (OutOfMemoryException)
         {
-            // The reserve stays incomplete; the next check tries again.
+            // The memory reserve stays incomplete; the next check tries to refill it again.
         }
     }
 }

@@ -34,7 +34,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         _guard = guarded ? new BlockGuard() : null;
     }
 
-    /// <summary>A heap that belongs to no store.</summary>
+    /// <summary>Creates a heap that belongs to no store.</summary>
     public NativeHeap(bool guarded = false)
         : this(new HeapContext(SystemMemory.Instance), guarded)
     {
@@ -78,7 +78,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes backed by physical memory: active bytes and free pages kept for reuse.</summary>
     public long ResidentBytes => ActiveBytes + (_pages.IdlePages * PagePool.PageSize);
 
-    /// <summary>Bytes of large blocks.</summary>
+    /// <summary>Bytes of the blocks that are too large for a slab page.</summary>
     public long LargeBytes => _largeBytes;
 
     /// <summary>Bytes of free pages that are kept for reuse.</summary>
@@ -91,10 +91,10 @@ internal sealed unsafe class NativeHeap : IDisposable
         _context.ReclaimCount += change;
     }
 
-    /// <summary>Pages that are cut into blocks of a class.</summary>
+    /// <summary>The number of slab pages that hold blocks of a size class.</summary>
     public long PageCount(int sizeClass) => _pageCounts[sizeClass];
 
-    /// <summary>Blocks of a class that are in use.</summary>
+    /// <summary>The number of slab blocks of a size class that are in use.</summary>
     public long UsedBlocks(int sizeClass) => _usedBlocks[sizeClass];
 
     /// <summary>Call before compaction, so that moved blocks go to the fullest pages instead of the page currently being filled.</summary>
@@ -188,15 +188,15 @@ internal sealed unsafe class NativeHeap : IDisposable
         }
     }
 
-    /// <summary>Bytes that a block can hold.</summary>
+    /// <summary>The capacity of an allocated block, in bytes.</summary>
     public static long CapacityOf(byte* block, byte sizeClass) =>
         sizeClass == SizeClasses.Large ? LargeBlock.Of(block)->Capacity : SizeClasses.SizeOf(sizeClass);
 
-    /// <summary>Bytes that a block costs.</summary>
+    /// <summary>Bytes of memory that an allocated block takes, including overhead.</summary>
     public static long CostOf(byte* block, byte sizeClass) =>
         sizeClass == SizeClasses.Large ? LargeBlock.CostOf(LargeBlock.Of(block)->Capacity) : SizeClasses.SizeOf(sizeClass);
 
-    /// <summary>Takes a whole page, zeroed.</summary>
+    /// <summary>Allocates a whole page, filled with zeros.</summary>
     public byte* AllocatePage()
     {
         var page = _pages.Rent();
@@ -374,7 +374,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         return isHalfFull ? page->Used * _pageCounts[sizeClass] <= _usedBlocks[sizeClass] : page->Used * 8 < page->Capacity * 7;
     }
 
-    /// <summary>The page from which the next blocks of a class come: the fullest, or a new one.</summary>
+    /// <summary>Chooses the slab page for the next allocations of a size class: the fullest page with room, or a new one.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     private SlabPage* ChoosePage(byte sizeClass)
     {

@@ -23,7 +23,7 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
     private int _emptyChunks;
     private long _rentedPages;
 
-    /// <summary>Where chunks come from.</summary>
+    /// <summary>The heap context, which maps and unmaps the pool's chunks.</summary>
     public HeapContext Context { get; set; } = context;
 
     /// <summary>Bytes taken from the operating system, resident or not.</summary>
@@ -69,7 +69,7 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
         return page;
     }
 
-    /// <summary>Gives a page back.</summary>
+    /// <summary>Returns a page to the pool.</summary>
     public void Return(byte* page)
     {
         var start = (nint)page & ~(nint)(ChunkSize - 1);
@@ -122,7 +122,7 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
         return released;
     }
 
-    /// <summary>Gives everything back to the system, pages in use included.</summary>
+    /// <summary>Returns all the pool's memory to the system, including pages in use.</summary>
     public void Dispose()
     {
         foreach (var chunk in _chunks.Values)

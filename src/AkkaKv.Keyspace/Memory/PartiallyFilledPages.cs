@@ -13,7 +13,7 @@ internal sealed unsafe class PartiallyFilledPages
 
     private readonly nint[] _heads = new nint[SizeClasses.Count * Bands];
 
-    /// <summary>Puts a page into the band that it belongs to.</summary>
+    /// <summary>Adds a slab page to the fullness band that matches its usage.</summary>
     public void Add(SlabPage* page, int sizeClass)
     {
         page->EnterBand();
@@ -28,7 +28,7 @@ internal sealed unsafe class PartiallyFilledPages
         head = (nint)page;
     }
 
-    /// <summary>Takes a page out.</summary>
+    /// <summary>Removes a slab page from its fullness band.</summary>
     public void Remove(SlabPage* page, int sizeClass)
     {
         if (page->Previous != null)
@@ -46,7 +46,7 @@ internal sealed unsafe class PartiallyFilledPages
         }
     }
 
-    /// <summary>A page of the fullest band, without removing it; null if there is none.</summary>
+    /// <summary>Gets a slab page from the fullest band of a size class, without removing it; null if there is none.</summary>
     public SlabPage* Fullest(int sizeClass)
     {
         for (var band = Bands - 1; band >= 0; band--)
@@ -61,6 +61,5 @@ internal sealed unsafe class PartiallyFilledPages
         return null;
     }
 
-    /// <summary>Forgets all pages.</summary>
     public void Clear() => Array.Clear(_heads);
 }

@@ -13,19 +13,19 @@ internal static class SizeClasses
     /// <summary>Bytes of the largest slab block: eight of them fill a page.</summary>
     public const int MaxSize = SlabPage.PayloadSize / 8 & ~7;
 
-    /// <summary>Every size is a multiple of this.</summary>
+    /// <summary>Every slab block size is a multiple of this many bytes.</summary>
     public const int Step = 4;
 
-    // Each smaller number of blocks in a page has its class. One block more is a twentieth of the memory there, and embeddings have these sizes.
+    // Below this many blocks per page, each block count gets its own size class. One more block per page saves at least a twentieth of the memory, and embeddings have these sizes.
     private const int FewBlocks = 20;
 
     private static readonly ushort[] Sizes = BuildSizes();
     private static readonly byte[] ClassOfWords = BuildClassOfWords();
 
-    /// <summary>Number of classes.</summary>
+    /// <summary>The number of slab size classes.</summary>
     public static int Count => Sizes.Length;
 
-    /// <summary>Bytes of a block of the class.</summary>
+    /// <summary>The block size of a size class, in bytes.</summary>
     public static int SizeOf(int sizeClass) => Sizes[sizeClass];
 
     /// <summary>The smallest class whose blocks hold <paramref name="size"/> bytes, 1 to <see cref="MaxSize"/>.</summary>

@@ -14,7 +14,7 @@ internal unsafe struct SlabPage
     /// <summary>Bytes before the first block: one cache line, so that blocks of 64 bytes are cache lines themselves.</summary>
     public const int HeaderSize = 64;
 
-    /// <summary>Bytes of a page that are for blocks.</summary>
+    /// <summary>Bytes of a slab page that are available for blocks.</summary>
     public const int PayloadSize = PagePool.PageSize - HeaderSize;
 
     public SlabPage* Previous;
@@ -26,10 +26,10 @@ internal unsafe struct SlabPage
     private ushort _used;
     private ushort _bandFloor;
 
-    /// <summary>Whether no block is left to take.</summary>
+    /// <summary>Whether the slab page has no free block.</summary>
     public readonly bool IsFull => _used == _capacity;
 
-    /// <summary>Whether no block is in use.</summary>
+    /// <summary>Whether no block of the slab page is in use.</summary>
     public readonly bool IsEmpty => _used == 0;
 
     /// <summary>How full the page was when it entered its band: 0 to <see cref="PartiallyFilledPages.Bands"/> - 1.</summary>
@@ -38,10 +38,10 @@ internal unsafe struct SlabPage
     /// <summary>Whether the page has become empty enough to move to a lower fullness band.</summary>
     public readonly bool IsBelowBand => _used < _bandFloor;
 
-    /// <summary>Number of blocks in use.</summary>
+    /// <summary>The number of the slab page's blocks that are in use.</summary>
     public readonly int Used => _used;
 
-    /// <summary>Number of blocks.</summary>
+    /// <summary>The number of blocks that fit into the slab page.</summary>
     public readonly int Capacity => _capacity;
 
     /// <summary>The page that a slab block lies in.</summary>
@@ -57,7 +57,7 @@ internal unsafe struct SlabPage
         return slab;
     }
 
-    /// <summary>Takes a block; <paramref name="wasUsedBefore"/> tells whether it was freed earlier.</summary>
+    /// <summary>Allocates a block from the slab page; <paramref name="wasUsedBefore"/> tells whether the block was freed earlier.</summary>
     public byte* Take(out bool wasUsedBefore)
     {
         Debug.Assert(!IsFull);
@@ -81,7 +81,7 @@ internal unsafe struct SlabPage
         _bandFloor = (ushort)(((Band * (_capacity + 1)) + PartiallyFilledPages.Bands - 1) / PartiallyFilledPages.Bands);
     }
 
-    /// <summary>Puts a block back.</summary>
+    /// <summary>Returns a block to the slab page's free list.</summary>
     public void PutBack(byte* block)
     {
         Debug.Assert(_used > 0 && ((nuint)block - HeaderSize & (PagePool.PageSize - 1)) % _blockSize == 0, "Not a block of this page.");

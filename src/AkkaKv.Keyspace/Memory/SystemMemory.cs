@@ -13,7 +13,6 @@ namespace AkkaKv.Keyspace.Memory;
 /// </remarks>
 internal sealed unsafe partial class SystemMemory : MemorySource
 {
-    /// <summary>The only instance.</summary>
     public static readonly SystemMemory Instance = new();
 
     private const int ProtectReadWrite = 0x3;
@@ -38,7 +37,7 @@ internal sealed unsafe partial class SystemMemory : MemorySource
         }
         catch (EntryPointNotFoundException)
         {
-            // A C library other than glibc.
+            // The C library is not glibc, so its malloc cannot be tuned.
         }
     }
 
@@ -86,7 +85,7 @@ internal sealed unsafe partial class SystemMemory : MemorySource
         }
     }
 
-    /// <summary>Does nothing except on Linux; the memory then stays resident until it is unmapped.</summary>
+    /// <summary>Releases physical pages only on Linux; elsewhere the memory stays resident until it is unmapped.</summary>
     public override void Release(byte* block, nuint size)
     {
         if (OperatingSystem.IsLinux())
@@ -95,7 +94,7 @@ internal sealed unsafe partial class SystemMemory : MemorySource
         }
     }
 
-    /// <summary>Linux before 5.14 lacks this call. There each system page faults separately, which in a virtual machine can cost ten times as much.</summary>
+    /// <summary>Linux before 5.14 cannot prefault pages with madvise. There each system page faults separately, which in a virtual machine can cost ten times as much.</summary>
     public override void Populate(byte* block, nuint size)
     {
         if (OperatingSystem.IsLinux())

@@ -27,8 +27,8 @@ internal sealed class DatabaseSnapshot : IDisposable
     private bool _isAbandoned;
 
     /// <summary>Begins a snapshot of what is in <paramref name="contents"/> now; there must be a free mark.</summary>
-    /// <param name="index">The number that the database has at this moment.</param>
-    /// <param name="contents">What the database holds.</param>
+    /// <param name="index">The database's number at the start of the snapshot.</param>
+    /// <param name="contents">The database's keys and values.</param>
     /// <param name="inParts">Whether large values are visited in parts.</param>
     public DatabaseSnapshot(int index, DatabaseContents contents, bool inParts)
     {
@@ -43,16 +43,16 @@ internal sealed class DatabaseSnapshot : IDisposable
         _bit = contents.Marks.Add(this);
     }
 
-    /// <summary>The number that the database had at the start.</summary>
+    /// <summary>The database's number at the start of the snapshot.</summary>
     public int Index { get; }
 
-    /// <summary>The contents that are walked.</summary>
+    /// <summary>The database contents that the snapshot iterates over.</summary>
     public DatabaseContents Contents { get; }
 
-    /// <summary>Number of keys at the start.</summary>
+    /// <summary>The database's number of keys at the start of the snapshot.</summary>
     public long KeyCount { get; }
 
-    /// <summary>Number of keys with an expiry at the start.</summary>
+    /// <summary>The database's number of keys with an expiry at the start of the snapshot.</summary>
     public long ExpiringCount { get; }
 
     /// <summary>Whether a large value is being visited: its parts come before anything else.</summary>
@@ -67,7 +67,7 @@ internal sealed class DatabaseSnapshot : IDisposable
     /// <summary>Bytes of native memory that the saved copies take.</summary>
     public long KeptBytes => _heap.UsedBytes;
 
-    /// <summary>Saves an entry that is about to change. The caller updates the entry's mark.</summary>
+    /// <summary>Saves an entry for the snapshot before the entry changes. The caller updates the entry's visited mark.</summary>
     public void Keep(EntryBlock entry, KeyHasher hasher)
     {
         if (IsWalkedInParts(entry))
@@ -116,7 +116,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         StepWalk(_walk, ref state, visitPart);
     }
 
-    /// <summary>Visits the entries of one more bucket that have not been seen.</summary>
+    /// <summary>Advances the snapshot by one hash table bucket, visiting the entries not visited yet.</summary>
     public void Walk<TState>(ref TState state, SnapshotVisitor<TState> visit)
     {
         if (!_isTableWalked)
@@ -147,7 +147,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         _walks.Enqueue(walk);
     }
 
-    /// <summary>Marks the elements of a value that was taken whole as visited too.</summary>
+    /// <summary>Marks the elements of a value as visited, after the snapshot has taken the value as a whole.</summary>
     private void MarkElements(EntryBlock entry)
     {
         if (entry.IsStructured && ValueTypes.HasParts(entry.Type))
@@ -174,7 +174,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         EndIfDone();
     }
 
-    /// <summary>The bit is free for another snapshot once every entry and every element has been seen.</summary>
+    /// <summary>Releases the snapshot's mark bit for reuse once every entry and every element has been visited.</summary>
     private void EndIfDone()
     {
         if (IsDone || !_isTableWalked || _walk != null || _walks.Count > 0)

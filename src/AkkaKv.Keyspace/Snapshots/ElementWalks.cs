@@ -7,9 +7,9 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// Snapshot iteration over a table whose elements each need their own walk: a stream's groups or a group's consumers. An element's walk begins when it is
 /// reached or before it changes; its mark records that, as for the database's entries.
 /// </summary>
-/// <param name="heap">Where the elements are.</param>
-/// <param name="bit">The snapshot's bit in the marks.</param>
-/// <param name="begin">Begins the walk of an element, as it is now.</param>
+/// <param name="heap">The heap that holds the stream's groups or consumers.</param>
+/// <param name="bit">The snapshot's bit in the visited marks of entries.</param>
+/// <param name="begin">Begins the snapshot iteration over one group or consumer in its current state.</param>
 internal sealed class ElementWalks<TWalk>(NativeHeap heap, byte bit, Func<EntryBlock, TWalk> begin)
     where TWalk : PendingEntriesWalk
 {

@@ -42,7 +42,7 @@ internal sealed unsafe class ListWalk : ValueWalk
     }
 
     /// <inheritdoc/>
-    /// <remarks>Each step visits one node.</remarks>
+    /// <remarks>Each step of the snapshot visits one list node.</remarks>
     public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
         if (_next == _nodes.Length)
@@ -50,7 +50,7 @@ internal sealed unsafe class ListWalk : ValueWalk
             return true;
         }
 
-        // If there is a copy, this address may have been freed or reused for another node.
+        // If the snapshot has a copy of the list node, the recorded address may have been freed or reused for another node.
         var address = _nodes[_next++];
         var isCopy = _changed.Remove(address, out var node);
         if (!isCopy)

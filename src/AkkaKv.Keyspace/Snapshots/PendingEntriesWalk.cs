@@ -20,8 +20,8 @@ internal unsafe class PendingEntriesWalk
     private IdTreeRoot _changed;
     private StreamId _next;
 
-    /// <summary>Begins a walk.</summary>
-    /// <param name="element">The element of the group or consumer.</param>
+    /// <summary>Begins a snapshot iteration over the pending entries of a consumer group or consumer.</summary>
+    /// <param name="element">The block that stores the consumer group or consumer.</param>
     /// <param name="pending">The current pending entries.</param>
     /// <param name="heap">The snapshot's heap, for copies.</param>
     public PendingEntriesWalk(EntryBlock element, IdTreeRoot* pending, NativeHeap heap)
@@ -34,16 +34,16 @@ internal unsafe class PendingEntriesWalk
         _last = IsDone ? default : new IdTree(pending, null).Last.Id;
     }
 
-    /// <summary>The element of the group or consumer; none if it is gone.</summary>
+    /// <summary>The block that stores the consumer group or consumer; a null block after its removal.</summary>
     public EntryBlock Element { get; private set; }
 
     /// <summary>The name of the group or consumer.</summary>
     public ReadOnlySpan<byte> Name => _name ?? Element.Key;
 
-    /// <summary>Number of deliveries at the start.</summary>
+    /// <summary>The number of pending entries at the start of the snapshot.</summary>
     public long PendingCount { get; }
 
-    /// <summary>Whether all deliveries have been visited.</summary>
+    /// <summary>Whether the snapshot has visited all pending entries.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>Call before a delivery is added, changed or removed.</summary>

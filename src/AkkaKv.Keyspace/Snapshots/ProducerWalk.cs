@@ -7,8 +7,8 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <summary>
 /// Snapshot iteration over a stream's producers. A producer has a bounded number of ids, so it is copied whole when it is reached or before it changes.
 /// </summary>
-/// <param name="contents">Where the stream is.</param>
-/// <param name="bit">The snapshot's bit in the marks.</param>
+/// <param name="contents">The contents of the database that holds the stream.</param>
+/// <param name="bit">The snapshot's bit in the visited marks of entries.</param>
 /// <param name="heap">The snapshot's heap, for copies.</param>
 internal sealed unsafe class ProducerWalk(DatabaseContents contents, byte bit, NativeHeap heap)
 {
@@ -17,7 +17,7 @@ internal sealed unsafe class ProducerWalk(DatabaseContents contents, byte bit, N
     private ulong _cursor;
     private bool _isScanned;
 
-    /// <summary>Copies a producer that was there at the start and has not been seen.</summary>
+    /// <summary>Copies a stream producer that existed at the start of the snapshot and has not been visited.</summary>
     public void CopyIfUnseen(EntryBlock producer)
     {
         if (((producer.SnapshotMarks ^ contents.Heap.EntryMarks) & bit) == 0)

@@ -20,10 +20,10 @@ internal sealed unsafe class SavedEntryCopies(NativeHeap heap)
     private nint* _block;
     private int _used;
 
-    /// <summary>Number of copies.</summary>
+    /// <summary>The number of entry copies that wait for the snapshot to visit them.</summary>
     public long Count { get; private set; }
 
-    /// <summary>The copy that was kept last; there must be one. It stays until <see cref="Pop"/>.</summary>
+    /// <summary>The most recently saved entry copy; there must be one. It is valid until <see cref="Pop"/>.</summary>
     public EntryBlock Last => new((byte*)_block[_used - 1]);
 
     /// <summary>Keeps a copy of an entry: key, value, type, form, expiry.</summary>
@@ -71,7 +71,7 @@ internal sealed unsafe class SavedEntryCopies(NativeHeap heap)
         return copy;
     }
 
-    /// <summary>Frees the copy that was kept last.</summary>
+    /// <summary>Frees the most recently saved entry copy.</summary>
     public void Pop()
     {
         var last = Last;

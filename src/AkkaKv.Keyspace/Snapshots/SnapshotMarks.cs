@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <summary>The snapshots that walk one database's contents, each with a bit in the marks of its entries; see <see cref="DatabaseSnapshot"/>.</summary>
 internal sealed class SnapshotMarks(NativeHeap heap, KeyHasher hasher)
 {
-    /// <summary>Snapshots that can walk at the same time: bits of the mark.</summary>
+    /// <summary>The most snapshots that can run at once: one for each bit of an entry's mark byte.</summary>
     public const int Max = 8;
 
     private readonly DatabaseSnapshot?[] _walking = new DatabaseSnapshot?[Max];

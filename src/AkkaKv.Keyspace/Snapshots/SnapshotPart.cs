@@ -10,7 +10,7 @@ public enum SnapshotPartKind
     /// </summary>
     Start,
 
-    /// <summary>The next element, in unspecified order; for a list or stream, the next node, front to back.</summary>
+    /// <summary>The next element of a large value, in unspecified order; for a list or stream, the next node, front to back.</summary>
     Element,
 
     /// <summary>After a stream's nodes: its metadata (<see cref="SnapshotPart.Stream"/>).</summary>
@@ -19,13 +19,13 @@ public enum SnapshotPartKind
     /// <summary>After a stream's metadata: the next part of its consumer groups (<see cref="SnapshotPart.Group"/>).</summary>
     Group,
 
-    /// <summary>After the groups of a stream of RDB type 26 or later: <see cref="SnapshotPart.Idempotency"/>.</summary>
+    /// <summary>A stream's <see cref="SnapshotPart.Idempotency"/> state, which follows its consumer groups from RDB type 26 on.</summary>
     Idempotency,
 
     /// <summary>After a stream's idempotency state: the next producer (<see cref="SnapshotPart.Producer"/>).</summary>
     Producer,
 
-    /// <summary>The end of the value.</summary>
+    /// <summary>The end of a large value in a snapshot.</summary>
     End,
 }
 
@@ -39,10 +39,10 @@ public readonly ref struct SnapshotPart
         Count = count;
     }
 
-    /// <summary>Which part of the value this is.</summary>
+    /// <summary>Which part of the large value this snapshot part is.</summary>
     public SnapshotPartKind Kind { get; }
 
-    /// <summary>The key, its type and expiry; it has no value.</summary>
+    /// <summary>The large value's key, with its type and expiry but without the value.</summary>
     public Entry Key { get; }
 
     /// <summary>Number of elements of the whole value; for a list or stream, its number of nodes.</summary>
@@ -57,10 +57,7 @@ public readonly ref struct SnapshotPart
     /// <summary>The RDB type that a stream needs.</summary>
     public byte StreamRdbType { get; init; }
 
-    /// <summary>
-    /// With <see cref="SnapshotPartKind.Element"/>, except for lists and streams. Its key is the field or member. Its string value is the field's value, empty
-    /// for a set, or the score as an 8-byte little-endian double.
-    /// </summary>
+    /// <summary>One hash field or set member, if the part is a <see cref="SnapshotPartKind.Element"/> of a hash, set or sorted set. The entry's key is the field or member. Its string value is the field's value, empty for a set, or the score as an 8-byte little-endian double.</summary>
     public Entry Element { get; internal init; }
 
     /// <summary>
@@ -75,21 +72,21 @@ public readonly ref struct SnapshotPart
     /// <summary>The id that the ids in a stream's node are relative to.</summary>
     public StreamId StreamNodeId { get; internal init; }
 
-    /// <summary>With <see cref="SnapshotPartKind.Stream"/>: the stream without its nodes, and of its groups only the number.</summary>
+    /// <summary>The stream's metadata and its number of consumer groups, if the part's kind is <see cref="SnapshotPartKind.Stream"/>.</summary>
     public StreamView Stream { get; internal init; }
 
-    /// <summary>With <see cref="SnapshotPartKind.Group"/>: a part of a consumer group.</summary>
+    /// <summary>A part of a consumer group, if the part's kind is <see cref="SnapshotPartKind.Group"/>.</summary>
     public StreamGroupPart Group { get; internal init; }
 
-    /// <summary>With <see cref="SnapshotPartKind.Idempotency"/>, and at the end of a stream: its limits and counters of idempotent XADD.</summary>
+    /// <summary>The stream's limits and counters of idempotent XADD. Set for <see cref="SnapshotPartKind.Idempotency"/> and at the end of a stream.</summary>
     public IdempotencyState Idempotency { get; internal init; }
 
-    /// <summary>With <see cref="SnapshotPartKind.Producer"/>: a producer with all its ids.</summary>
+    /// <summary>A stream producer with all its idempotent ids, if the part's kind is <see cref="SnapshotPartKind.Producer"/>.</summary>
     public StreamProducer Producer { get; internal init; }
 }
 
 /// <summary>Called with each part of a large value. It must not change the store.</summary>
-/// <param name="state">The caller's state.</param>
+/// <param name="state">The state that the caller passed for the snapshot's visitor.</param>
 /// <param name="database">The number that the key's database had when the snapshot began.</param>
-/// <param name="part">The part.</param>
+/// <param name="part">The next part of the large value.</param>
 public delegate void SnapshotPartVisitor<TState>(ref TState state, int database, in SnapshotPart part);

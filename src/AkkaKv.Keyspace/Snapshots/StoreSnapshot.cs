@@ -41,16 +41,16 @@ public sealed class StoreSnapshot : IDisposable
     /// <summary>Whether large values are visited in parts.</summary>
     public bool IsInParts { get; }
 
-    /// <summary>Whether every key has been visited.</summary>
+    /// <summary>Whether the snapshot has visited every key.</summary>
     public bool IsFinished { get; private set; }
 
-    /// <summary>Number of keys that all databases had at the start.</summary>
+    /// <summary>The number of keys in all databases at the start of the snapshot.</summary>
     public long KeysTotal => _parts.Sum(part => part.KeyCount);
 
-    /// <summary>Number of keys that a database had at the start.</summary>
+    /// <summary>The number of keys that a database had at the start of the snapshot.</summary>
     public long KeyCount(int database) => Part(database)?.KeyCount ?? 0;
 
-    /// <summary>Number of keys with an expiry that a database had at the start.</summary>
+    /// <summary>The number of keys with an expiry that a database had at the start of the snapshot.</summary>
     public long ExpiringCount(int database) => Part(database)?.ExpiringCount ?? 0;
 
     /// <summary>Bytes of native memory that only the snapshot needs: copies of keys changed before their visit, and flushed databases.</summary>
@@ -65,12 +65,9 @@ public sealed class StoreSnapshot : IDisposable
         return used;
     }
 
-    /// <summary>
-    /// Visits some more keys: those that changed first, so that their copies need not be kept, then those in the table. Returns
-    /// <see cref="IsFinished"/>.
-    /// </summary>
+    /// <summary>Advances the snapshot. Saved copies of changed keys are visited first, so that they can be freed, then the keys in the table. Returns <see cref="IsFinished"/>.</summary>
     /// <param name="steps">The maximum number of copies and table buckets to visit (a bucket has 7 keys on average; empty ones count too).</param>
-    /// <param name="state">Handed to the visitor.</param>
+    /// <param name="state">The caller's state, passed to the visitor callbacks.</param>
     /// <param name="visit">Called for each key; must not change the store.</param>
     /// <param name="visitPart">Called for each part of a large value, if <see cref="IsInParts"/>.</param>
     public bool Continue<TState>(int steps, ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart = null)
@@ -129,7 +126,7 @@ public sealed class StoreSnapshot : IDisposable
         Free();
     }
 
-    /// <summary>The store is disposed: its keys are gone, and the snapshot with them.</summary>
+    /// <summary>Frees the snapshot when its store is disposed.</summary>
     internal void Free()
     {
         _isDisposed = IsFinished = true;
@@ -182,7 +179,7 @@ public sealed class StoreSnapshot : IDisposable
 }
 
 /// <summary>Called with each key of a snapshot. It must not change the store.</summary>
-/// <param name="state">The caller's state.</param>
+/// <param name="state">The state that the caller passed for the snapshot's visitor.</param>
 /// <param name="database">The number that the key's database had when the snapshot began.</param>
-/// <param name="entry">The key as it was then; valid during the call.</param>
+/// <param name="entry">The key and value as of the snapshot's start; valid during the call.</param>
 public delegate void SnapshotVisitor<TState>(ref TState state, int database, Entry entry);

@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <summary>The kinds of parts in which a snapshot reports a consumer group of a large stream, in order.</summary>
 public enum StreamGroupPartKind
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>This step of the snapshot found no part of the consumer group.</summary>
     None,
 
     /// <summary>A group begins: its name, its position, and as <see cref="StreamGroupPart.Count"/> how many deliveries are pending in it.</summary>
@@ -14,7 +14,7 @@ public enum StreamGroupPartKind
     /// <summary>The next deliveries that are pending in the group.</summary>
     Pending,
 
-    /// <summary>All were visited; <see cref="StreamGroupPart.Count"/> consumers follow.</summary>
+    /// <summary>The end of the group's pending entries; <see cref="StreamGroupPart.Count"/> consumers follow.</summary>
     Consumers,
 
     /// <summary>A consumer begins: its name, its last-seen time, and its number of pending deliveries as <see cref="StreamGroupPart.Count"/>.</summary>
@@ -26,7 +26,7 @@ public enum StreamGroupPartKind
     /// <summary>All consumers were visited; <see cref="StreamGroupPart.Count"/> nacked entries follow.</summary>
     NackedCount,
 
-    /// <summary>The next nacked entries, in the order of their release.</summary>
+    /// <summary>The next entries that XNACK released, in the order of their release.</summary>
     Nacked,
 }
 
@@ -38,7 +38,7 @@ public readonly ref struct StreamGroupPart
         Kind = kind;
     }
 
-    /// <summary>Which part of the group this is.</summary>
+    /// <summary>Which part of the consumer group this snapshot part is.</summary>
     public StreamGroupPartKind Kind { get; }
 
     /// <summary>The name of the group or consumer.</summary>
@@ -59,12 +59,12 @@ public readonly ref struct StreamGroupPart
     /// <summary>See <see cref="StreamConsumer.ActiveAtMs"/>.</summary>
     public long ActiveAtMs { get; internal init; }
 
-    /// <summary>Some deliveries; in the order of their ids, unless they are the nacked ones.</summary>
+    /// <summary>A batch of pending entries, in id order unless they were released by XNACK.</summary>
     public ReadOnlySpan<StreamDelivery> Deliveries { get; internal init; }
 }
 
-/// <summary>A delivery that was not acknowledged.</summary>
-/// <param name="Id">The entry's id.</param>
-/// <param name="DeliveredAtMs">When it was last delivered, Unix milliseconds.</param>
-/// <param name="Deliveries">How often it was delivered.</param>
+/// <summary>A stream entry that was delivered to a consumer and not acknowledged.</summary>
+/// <param name="Id">The id of the pending stream entry.</param>
+/// <param name="DeliveredAtMs">When the stream entry was last delivered, Unix milliseconds.</param>
+/// <param name="Deliveries">How often the stream entry was delivered.</param>
 public readonly record struct StreamDelivery(StreamId Id, long DeliveredAtMs, long Deliveries);

@@ -19,10 +19,10 @@ internal sealed unsafe class StreamGroupWalk : PendingEntriesWalk
     private bool _isAtConsumers;
     private bool _isAtNacked;
 
-    /// <summary>Begins a walk through a group as it is now.</summary>
-    /// <param name="element">The group's element.</param>
-    /// <param name="owner">The heap that it is in.</param>
-    /// <param name="bit">The snapshot's bit in the marks.</param>
+    /// <summary>Begins a snapshot iteration over a consumer group in its current state.</summary>
+    /// <param name="element">The block that stores the consumer group.</param>
+    /// <param name="owner">The heap that holds the consumer group.</param>
+    /// <param name="bit">The snapshot's bit in the visited marks of entries.</param>
     /// <param name="heap">The snapshot's heap, for copies.</param>
     public StreamGroupWalk(EntryBlock element, NativeHeap owner, byte bit, NativeHeap heap)
         : base(element, &GroupState.Of(element)->Pending, heap)
@@ -66,8 +66,8 @@ internal sealed unsafe class StreamGroupWalk : PendingEntriesWalk
     /// <summary>
     /// The next part of the group, of kind <see cref="StreamGroupPartKind.None"/> if nothing was found this time; false when all has been visited.
     /// </summary>
-    /// <param name="buffer">For the deliveries of a part.</param>
-    /// <param name="part">The part.</param>
+    /// <param name="buffer">The buffer that receives the pending entries of the next part.</param>
+    /// <param name="part">The next part of the consumer group.</param>
     public bool TryNext(Span<StreamDelivery> buffer, out StreamGroupPart part)
     {
         part = default;

@@ -72,7 +72,7 @@ internal sealed unsafe class StreamWalk : ValueWalk
     /// <summary>Call before a consumer is freed, after all its deliveries have been recorded.</summary>
     public void BeforeRemoval(EntryBlock group, EntryBlock consumer) => _groups.Find(group)?.BeforeRemoval(consumer);
 
-    /// <summary>A producer is about to change or to be freed.</summary>
+    /// <summary>Call before a stream producer is changed or freed, so that the snapshot can copy it.</summary>
     public void BeforeProducerChange(EntryBlock producer) => _producers.CopyIfUnseen(producer);
 
     /// <inheritdoc/>
@@ -154,7 +154,7 @@ internal sealed unsafe class StreamWalk : ValueWalk
 
     private void VisitNode<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
-        // If there is a copy, this address may have been freed or reused for another node.
+        // If the snapshot has a copy of the stream node, the recorded address may have been freed or reused for another node.
         var (id, address) = _nodes[_next++];
         var isCopy = _changed.Remove(address, out var node);
         if (!isCopy)

@@ -15,7 +15,7 @@ internal sealed unsafe class ValueWalks
     private readonly Dictionary<uint, WalkedValue> _walked = [];
     private uint _lastLink;
 
-    /// <summary>Registers a walk over a value.</summary>
+    /// <summary>Registers a snapshot's iteration over a large value.</summary>
     public void Add(ValueWalk walk)
     {
         var link = LinkOf(walk.Block);
@@ -28,7 +28,7 @@ internal sealed unsafe class ValueWalks
         _walked[*link].Walks.Add(walk);
     }
 
-    /// <summary>Call before an element of a value with that link is changed or removed.</summary>
+    /// <summary>Notifies the snapshots iterating over a value before one of its elements is changed or removed.</summary>
     public void BeforeChange(uint link, EntryBlock element)
     {
         foreach (var walk in _walked[link].Walks)
@@ -37,7 +37,7 @@ internal sealed unsafe class ValueWalks
         }
     }
 
-    /// <summary>Call before a node of a list with that link is changed or freed.</summary>
+    /// <summary>Notifies the snapshots iterating over a list before one of its nodes is changed or freed.</summary>
     public void BeforeChange(uint link, ListNode node)
     {
         foreach (var walk in _walked[link].Walks)
@@ -46,7 +46,7 @@ internal sealed unsafe class ValueWalks
         }
     }
 
-    /// <summary>Call before a node of a stream with that link is changed or freed.</summary>
+    /// <summary>Notifies the snapshots iterating over a stream before one of its nodes is changed or freed.</summary>
     public void BeforeChange(uint link, StreamBlock node)
     {
         foreach (var walk in _walked[link].Walks)
@@ -55,7 +55,7 @@ internal sealed unsafe class ValueWalks
         }
     }
 
-    /// <summary>Call before a group of a stream with that link is changed.</summary>
+    /// <summary>Notifies the snapshots iterating over a stream before one of its consumer groups is changed.</summary>
     public void BeforeChange(uint link, EntryBlock group, EntryBlock consumer, StreamId? delivery)
     {
         foreach (var walk in _walked[link].Walks)
@@ -64,7 +64,7 @@ internal sealed unsafe class ValueWalks
         }
     }
 
-    /// <summary>Call before a producer of a stream with that link is changed or freed.</summary>
+    /// <summary>Notifies the snapshots iterating over a stream before one of its producers is changed or freed.</summary>
     public void BeforeProducerChange(uint link, EntryBlock producer)
     {
         foreach (var walk in _walked[link].Walks)
@@ -82,7 +82,7 @@ internal sealed unsafe class ValueWalks
         }
     }
 
-    /// <summary>Keeps a group that was removed from the stream with that link, wrapped in a keyless stream, until the walks are done.</summary>
+    /// <summary>Keeps a removed consumer group, wrapped in a keyless stream, until the snapshots have finished iterating over its stream.</summary>
     public void Keep(uint link, EntryBlock group) => _walked[link].Groups.Add(group);
 
     /// <summary>Updates the walks of a value whose root has moved to a new key block.</summary>
@@ -111,7 +111,7 @@ internal sealed unsafe class ValueWalks
         return true;
     }
 
-    /// <summary>Ends a walk, and frees the values that only this walk still needed.</summary>
+    /// <summary>Ends a snapshot's iteration over a large value, and frees the values that only this iteration still needed.</summary>
     public void End(ValueWalk walk, ValueReclaimer reclaimer)
     {
         var link = LinkOf(walk.Block);

@@ -19,7 +19,7 @@ namespace AkkaKv.Keyspace.Table;
 [StructLayout(LayoutKind.Explicit, Size = Size)]
 internal unsafe struct Bucket
 {
-    /// <summary>Bytes of a bucket.</summary>
+    /// <summary>The size of a hash table bucket in bytes.</summary>
     public const int Size = 64;
 
     /// <summary>Entries that fit a bucket without a chain.</summary>
@@ -44,10 +44,10 @@ internal unsafe struct Bucket
     /// <summary>Number of entries in this bucket alone.</summary>
     public int Count => BitOperations.PopCount(Occupied);
 
-    /// <summary>One bit for each slot that holds an entry.</summary>
+    /// <summary>A bit mask of the bucket's slots that hold an entry.</summary>
     public uint Occupied => ~MatchTag(0) & AllSlots & ~ChainBit;
 
-    /// <summary>One bit for each slot that could take an entry.</summary>
+    /// <summary>A bit mask of the bucket's free slots.</summary>
     public uint Free => MatchTag(0) & ~ChainBit;
 
     // Buckets are always in native memory, so nothing needs to be pinned.
@@ -55,7 +55,7 @@ internal unsafe struct Bucket
 
     private readonly uint ChainBit => (uint)_chained << LastSlot;
 
-    /// <summary>One bit for each slot with the tag.</summary>
+    /// <summary>Returns a bit mask of the bucket's slots that have this hash tag.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public uint MatchTag(byte tag)
     {
@@ -70,14 +70,14 @@ internal unsafe struct Bucket
         return tag == 0 ? (byte)1 : tag;
     }
 
-    /// <summary>The address in a slot.</summary>
+    /// <summary>The entry address stored in a slot of the bucket.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte* AddressAt(int slot) => (byte*)(Unsafe.ReadUnaligned<ulong>(Start + WideAddressesAt + (slot * 6)) >> 16);
 
-    /// <summary>The tag in a slot.</summary>
+    /// <summary>The hash tag stored in a slot of the bucket.</summary>
     public byte TagAt(int slot) => Start[TagsAt + slot];
 
-    /// <summary>Fills a slot, or replaces what is in it.</summary>
+    /// <summary>Stores a hash tag and an entry address in a slot of the bucket.</summary>
     public void Set(int slot, byte tag, byte* address)
     {
         Debug.Assert(tag != 0 && !(slot == LastSlot && _chained != 0));
@@ -94,7 +94,6 @@ internal unsafe struct Bucket
         Unsafe.WriteUnaligned(at + 4, (ushort)((ulong)address >> 32));
     }
 
-    /// <summary>Empties a slot.</summary>
     public void Clear(int slot)
     {
         Debug.Assert((Occupied & (1u << slot)) != 0);
@@ -111,7 +110,7 @@ internal unsafe struct Bucket
         _chained = 1;
     }
 
-    /// <summary>Ends the chain here and puts an entry where the address of the next bucket was.</summary>
+    /// <summary>Makes this bucket the last of its chain, and stores an entry in the slot that held the next bucket's address.</summary>
     public void EndChain(byte tag, byte* address)
     {
         Debug.Assert(_chained == 1);
@@ -119,7 +118,7 @@ internal unsafe struct Bucket
         Set(LastSlot, tag, address);
     }
 
-    /// <summary>Prefetches all entries. In a large table each is a cache miss, and in parallel they take little longer than one.</summary>
+    /// <summary>Prefetches all entries of the bucket. In a large table each is a cache miss, and in parallel they take little longer than one.</summary>
     public void PrefetchEntries()
     {
         if (!Sse.IsSupported)

@@ -27,13 +27,13 @@ internal unsafe struct BucketArray
         Debug.Assert(BucketsPerSegment * Bucket.Size == PagePool.PageSize);
     }
 
-    /// <summary>Number of buckets, chains not counted.</summary>
+    /// <summary>The number of buckets in the array, excluding overflow buckets.</summary>
     public long BucketCount { get; private set; }
 
-    /// <summary>Whether there is no array.</summary>
+    /// <summary>Whether the bucket array has not been allocated.</summary>
     public readonly bool IsNull => _block == null;
 
-    /// <summary>Turns a hash into the number of its bucket.</summary>
+    /// <summary>The bit mask that turns a hash into its bucket index.</summary>
     public readonly ulong Mask => (ulong)BucketCount - 1;
 
     /// <summary>Bytes of native memory that the array takes now, chains not counted.</summary>
@@ -131,7 +131,7 @@ internal unsafe struct BucketArray
         segment = null;
     }
 
-    /// <summary>As <see cref="ReleaseSegmentEndingAt"/>, for a walk from the end.</summary>
+    /// <summary>Frees the segment of empty buckets that starts at this bucket index, for an iteration from the end.</summary>
     public readonly void ReleaseSegmentStartingAt(ulong index, NativeHeap heap) => ReleaseSegmentEndingAt(index + BucketsPerSegment - 1, heap);
 
     /// <summary>Frees the array, but not the chains of its buckets.</summary>

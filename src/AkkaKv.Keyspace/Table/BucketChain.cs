@@ -12,7 +12,7 @@ namespace AkkaKv.Keyspace.Table;
 /// </summary>
 internal static unsafe class BucketChain
 {
-    /// <summary>Finds a key.</summary>
+    /// <summary>Finds a key in a bucket and its overflow buckets.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Slot Find(Bucket* bucket, ReadOnlySpan<byte> key, byte tag)
     {
@@ -49,7 +49,7 @@ internal static unsafe class BucketChain
         return default;
     }
 
-    /// <summary>Adds an entry and returns where it is; takes memory for another bucket if all are full.</summary>
+    /// <summary>Adds an entry to a bucket chain and returns its slot. Allocates an overflow bucket if all buckets are full.</summary>
     public static Slot Add(Bucket* bucket, byte tag, byte* address, NativeHeap heap)
     {
         for (; bucket->Free == 0; bucket = bucket->Next)
@@ -97,7 +97,7 @@ internal static unsafe class BucketChain
         FreeBucket(last, heap);
     }
 
-    /// <summary>Number of entries of the chain.</summary>
+    /// <summary>Counts the entries in a bucket and its overflow buckets.</summary>
     public static int Count(Bucket* bucket)
     {
         var count = 0;

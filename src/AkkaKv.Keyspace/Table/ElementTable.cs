@@ -7,18 +7,16 @@ namespace AkkaKv.Keyspace.Table;
 /// The elements of one large value in a hash table. Each is a block with the element as its key and the associated data as its value. The struct is a stateless
 /// handle to a root.
 /// </summary>
-/// <param name="root">The table's root, inside that of the value.</param>
-/// <param name="heap">The heap that holds table and elements; may be null for one that is only read.</param>
-/// <param name="hasher">The hash function; may be null for one that is only walked.</param>
+/// <param name="root">The hash table's root, which is inside the root of the large value.</param>
+/// <param name="heap">The heap that holds the table and its elements; may be null if the table is only read.</param>
+/// <param name="hasher">The hash function; may be null if the table is only enumerated.</param>
 internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {
-    /// <summary>The table.</summary>
     public HashTable Table => new(root, heap!, hasher);
 
-    /// <summary>Number of elements.</summary>
     public long Count => root->Count;
 
-    /// <summary>Finds an element; a null block if there is none.</summary>
+    /// <summary>Finds an element in the value's hash table; returns a null block if it is missing.</summary>
     public EntryBlock Find(ReadOnlySpan<byte> element)
     {
         var table = Table;
@@ -77,7 +75,6 @@ internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, 
         return true;
     }
 
-    /// <summary>Enumerates all elements.</summary>
     public TableEnumerator GetEnumerator() => new(root);
 
     /// <summary>Frees elements, then the table, until <paramref name="budget"/> is used up; true when nothing is left.</summary>

@@ -22,10 +22,8 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     // A key with a short value usually ends before this byte of its block.
     private const int EntryEnd = 95;
 
-    /// <summary>The table's state.</summary>
     public TableRoot* Root => root;
 
-    /// <summary>Number of entries.</summary>
     public long Count => root->Count;
 
     /// <summary>Whether <see cref="Step"/> has buckets to move.</summary>
@@ -36,7 +34,6 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
 
     private TableResize Resize => new(root, heap, hasher);
 
-    /// <summary>The hash of a key.</summary>
     public ulong Hash(ReadOnlySpan<byte> key) => (hasher ?? ThrowWithoutHasher()).Hash(key);
 
     /// <summary>Finds a key by its hash.</summary>
@@ -89,7 +86,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         }
     }
 
-    /// <summary>Adds an entry whose key is not in the table, and returns where it is.</summary>
+    /// <summary>Adds an entry whose key is not in the hash table, and returns the entry's slot.</summary>
     public Slot Insert(ulong hash, EntryBlock entry)
     {
         Debug.Assert(!Find(entry.Key, hash).Exists);
@@ -154,7 +151,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     /// Takes entries out and frees them, with <paramref name="free"/>, chains too, until <paramref name="budget"/> is used up: one for an entry and one for
     /// each few empty buckets. True when nothing is left. Meanwhile the table must not be used for anything else.
     /// </summary>
-    /// <param name="free">Frees what an entry holds and its block.</param>
+    /// <param name="free">The callback that frees an entry's value and block.</param>
     /// <param name="budget">The work allowed; reduced by the work done.</param>
     public bool FreeSome(EntryFreer free, ref int budget)
     {
@@ -270,5 +267,5 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     private static KeyHasher ThrowWithoutHasher() => throw new InvalidOperationException("This table can only be walked or freed.");
 }
 
-/// <summary>Frees what an entry holds, and its block.</summary>
+/// <summary>Frees a hash table entry's value and block.</summary>
 internal delegate void EntryFreer(EntryBlock entry, NativeHeap heap);

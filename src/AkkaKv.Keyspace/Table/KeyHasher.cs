@@ -23,8 +23,8 @@ internal sealed class KeyHasher
         _secret3 = NextSecret(ref seed);
     }
 
-    /// <summary>The hash of a key.</summary>
-    /// <remarks>This cannot be precompiled for every processor, and would otherwise run unoptimised during a node's first load.</remarks>
+    /// <summary>Computes the seeded 64-bit hash of a key.</summary>
+    /// <remarks>The hash function cannot be precompiled for every processor, so it is optimised at once; otherwise it would run unoptimised during a node's first load.</remarks>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ulong Hash(ReadOnlySpan<byte> key)
     {

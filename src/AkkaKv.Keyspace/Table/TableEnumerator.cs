@@ -16,14 +16,13 @@ internal unsafe struct TableEnumerator
         _array = root->Main;
         _further = root->Target;
 
-        // Moved buckets are empty, and their segments may be gone.
+        // Skip the buckets that a resize has moved: they are empty, and their segments may be freed.
         _index = root->MovedBuckets;
     }
 
     /// <summary>The entry at the enumerator's position.</summary>
     public EntryBlock Current { get; private set; }
 
-    /// <summary>Finds the next entry; false at the end.</summary>
     public bool MoveNext()
     {
         while (_left == 0)

@@ -11,10 +11,10 @@ internal static unsafe class TableIteration
     private const int RandomTries = 128;
     private const int RandomChainLimit = 12;
 
-    // The buckets that a doubling table splits last are fuller than any others.
+    // The bucket size that random sampling assumes while a table doubles. It is higher because the buckets that are split last are fuller than any others.
     private const int RandomChainLimitWhileGrowing = 16;
 
-    /// <summary>A bucket is accepted in one of two to five draws.</summary>
+    /// <summary>How many random buckets are drawn at a time. Sampling accepts one in two to five of them.</summary>
     private const int DrawnTogether = 4;
 
     /// <summary>
@@ -90,7 +90,7 @@ internal static unsafe class TableIteration
             }
         }
 
-        // A nearly empty table, in the middle of shrinking: any entry will do.
+        // Random sampling failed because the table is nearly empty and still shrinking, so take any entry.
         RandomBucket(table, random, out var start);
         var main = table.Root->Main;
         var target = table.Root->Target;
@@ -149,7 +149,7 @@ internal static unsafe class TableIteration
         return index < unmoved ? main.Find(table.Root->MovedBuckets + index) : target.Find(index - unmoved);
     }
 
-    /// <summary>Prefetches the entries of the next step and the bucket of the step after it.</summary>
+    /// <summary>Prefetches the entries of the scan's next step and the bucket of the step after that.</summary>
     private static void Prefetch(BucketArray array, ulong cursor)
     {
         var bucket = array.Find(cursor & array.Mask);
@@ -195,7 +195,7 @@ internal static unsafe class TableIteration
         BucketArray array, ulong movedBuckets, ulong index, ref TState state, EntryVisitor<TState> visit)
         where TState : allows ref struct
     {
-        // Moved buckets are empty, and their segment may be gone.
+        // Skip the buckets that a resize has moved: they are empty, and their segment may be freed.
         if (index < movedBuckets)
         {
             return;

@@ -18,10 +18,10 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
     /// <summary>Tables of this many buckets or more double gradually. In smaller ones the partly used segments would cost what is saved.</summary>
     public const long GradualFromBuckets = 4096;
 
-    // 6.5 of 9 slots: about an eighth of the buckets then has a second one.
+    // The load at which a table grows: 6.5 of 9 slots per bucket. About an eighth of the buckets then has an overflow bucket.
     private const int GrowAtEntriesPer2Buckets = 13;
 
-    // At this pace the share of entries in second buckets stays below a twelfth; it is a sixteenth when the doubling begins.
+    // A doubling table splits one bucket per this many new entries. The share of entries in overflow buckets then stays below a twelfth; it is a sixteenth when the doubling begins.
     private const int EntriesPerSplit = 4;
     private const int MergeAtEntriesPerBucket = 5;
     private const int ShrinkFactor = 4;
@@ -34,7 +34,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
 
     private bool IsGradual => root->IsGrowing && root->Main.BucketCount >= GradualFromBuckets;
 
-    /// <summary>Call when an entry was added. True if entries have changed their slots.</summary>
+    /// <summary>Grows the hash table if needed after an entry was added. Returns true if entries have changed their slots.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool AfterInsert()
     {
@@ -52,7 +52,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         return false;
     }
 
-    /// <summary>Call when an entry was removed and others are left.</summary>
+    /// <summary>Shrinks the hash table if needed after an entry was removed. The table must not be empty.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void AfterRemove()
     {
@@ -67,7 +67,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         }
     }
 
-    /// <summary>Moves a few buckets; some must be due.</summary>
+    /// <summary>Advances the table's resize by a few buckets. Some buckets must be due to move.</summary>
     public void Step()
     {
         MoveBuckets(BucketsPerStep, EmptyBucketsPerStep);
@@ -108,7 +108,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
     /// <summary>The number of entries above the threshold at which a table starts to double.</summary>
     private static long Surplus(long count, long buckets) => count - ((buckets * GrowAtEntriesPer2Buckets) >> 1);
 
-    /// <summary>Begins to resize; true if entries have been moved already.</summary>
+    /// <summary>Begins to resize the hash table. Returns true if entries have already been moved.</summary>
     private bool Start(long bucketCount)
     {
         try
@@ -117,7 +117,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         }
         catch (OutOfMemoryException)
         {
-            // Without memory the chains get longer; the next change tries again.
+            // Out of memory: the table keeps its size and its bucket chains get longer. The next change tries the resize again.
             return false;
         }
 
@@ -237,7 +237,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         }
         catch (OutOfMemoryException)
         {
-            // The target still has every entry; the next removal tries again.
+            // Out of memory: the resize's target array still has every entry, and the next removal tries the merge again.
             BucketChain.Reset(root->Main.Find(low), heap);
             return;
         }

@@ -9,16 +9,16 @@ namespace AkkaKv.Keyspace.Table;
 [StructLayout(LayoutKind.Sequential)]
 internal struct TableRoot
 {
-    /// <summary>The table, or while resizing the old one; none until there is a first entry.</summary>
+    /// <summary>The table's bucket array, or during a resize the old array. It is allocated with the first entry.</summary>
     public BucketArray Main;
 
-    /// <summary>The table that is being moved to, or none. It must follow <see cref="Main"/>: lookups index the two.</summary>
+    /// <summary>The bucket array that a resize moves entries to, or none. This field must follow <see cref="Main"/>, because lookups index the two fields.</summary>
     public BucketArray Target;
 
-    /// <summary>How many buckets of <see cref="Main"/> have been moved.</summary>
+    /// <summary>How many buckets of <see cref="Main"/> the resize has moved.</summary>
     public ulong MovedBuckets;
 
-    /// <summary>Number of entries.</summary>
+    /// <summary>The number of entries in the hash table.</summary>
     public long Count;
 
     /// <summary>The link number in <see cref="Snapshots.ValueWalks"/> while snapshots walk this value; otherwise 0.</summary>

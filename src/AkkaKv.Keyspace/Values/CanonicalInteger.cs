@@ -15,7 +15,7 @@ internal static class CanonicalInteger
     /// <summary>Length of the longest canonical integer.</summary>
     public const int MaxLength = 20;
 
-    // This many digits never overflow 64 bits.
+    // An integer of this many decimal digits never overflows 64 bits.
     private const int SafeDigits = 18;
 
     private static ReadOnlySpan<ulong> PowersOfTen =>
@@ -29,7 +29,7 @@ internal static class CanonicalInteger
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryParse(ReadOnlySpan<byte> text, out long value)
     {
-        // Most texts are told apart by their length or first character.
+        // Most non-integer strings are rejected by their length or first character.
         if ((uint)(text.Length - 1) < MaxLength && MayStart(MemoryMarshal.GetReference(text)))
         {
             return TryParseDigits(text, out value);
@@ -39,7 +39,7 @@ internal static class CanonicalInteger
         return false;
     }
 
-    /// <summary>Characters of a number.</summary>
+    /// <summary>The length of an integer's decimal form.</summary>
     public static int LengthOf(long value)
     {
         var magnitude = value < 0 ? 0 - (ulong)value : (ulong)value;

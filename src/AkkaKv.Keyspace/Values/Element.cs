@@ -13,23 +13,23 @@ public readonly ref struct Element
     private readonly long _integer;
     private readonly bool _isInteger;
 
-    /// <summary>An element of these bytes, whether they could be an integer or not.</summary>
+    /// <summary>Creates an element that holds these bytes as text, even if they spell an integer.</summary>
     public Element(ReadOnlySpan<byte> text)
     {
         _text = text;
     }
 
-    /// <summary>An integer.</summary>
+    /// <summary>Creates an element that holds an integer.</summary>
     public Element(long integer)
     {
         _integer = integer;
         _isInteger = true;
     }
 
-    /// <summary>Whether it is an integer: then <see cref="Integer"/> has it, otherwise <see cref="Text"/>.</summary>
+    /// <summary>Whether the element is stored in <see cref="Integer"/> rather than in <see cref="Text"/>.</summary>
     public bool IsInteger => _isInteger;
 
-    /// <summary>The integer.</summary>
+    /// <summary>The element's value, if it is stored as an integer.</summary>
     public long Integer
     {
         get
@@ -39,7 +39,7 @@ public readonly ref struct Element
         }
     }
 
-    /// <summary>The bytes.</summary>
+    /// <summary>The element's bytes, if it is stored as text.</summary>
     public ReadOnlySpan<byte> Text
     {
         get
@@ -49,7 +49,7 @@ public readonly ref struct Element
         }
     }
 
-    /// <summary>The number of bytes; of an integer those of its decimal form.</summary>
+    /// <summary>The element's length in bytes; for an integer, the length of its decimal form.</summary>
     public int Length => _isInteger ? CanonicalInteger.LengthOf(_integer) : _text.Length;
 
     /// <summary>The element as packed values store it: an integer if the bytes are the canonical decimal form of a 64-bit integer.</summary>
@@ -57,11 +57,11 @@ public readonly ref struct Element
     public static Element Canonical(ReadOnlySpan<byte> bytes) =>
         CanonicalInteger.TryParse(bytes, out var integer) ? new Element(integer) : new Element(bytes);
 
-    /// <summary>The bytes, those of an integer in <paramref name="scratch"/>, which has <see cref="ScratchSize"/> bytes.</summary>
+    /// <summary>Returns the element's bytes. An integer is formatted into <paramref name="scratch"/>, which has <see cref="ScratchSize"/> bytes.</summary>
     public ReadOnlySpan<byte> AsBytes(Span<byte> scratch) =>
         _isInteger ? scratch[..CanonicalInteger.Write(_integer, scratch)] : _text;
 
-    /// <summary>Whether the element's bytes are these.</summary>
+    /// <summary>Whether the element equals the given bytes.</summary>
     public bool Equals(ReadOnlySpan<byte> bytes) =>
         _isInteger ? CanonicalInteger.TryParse(bytes, out var integer) && integer == _integer : _text.SequenceEqual(bytes);
 
@@ -76,7 +76,7 @@ public readonly ref struct Element
         return other._isInteger ? other.Equals(_text) : Equals(other._text);
     }
 
-    /// <summary>Copies the bytes to a target that has room for them and returns their number.</summary>
+    /// <summary>Copies the element's bytes to a large enough buffer and returns their number.</summary>
     public int CopyTo(Span<byte> target)
     {
         if (_isInteger)
@@ -88,7 +88,7 @@ public readonly ref struct Element
         return _text.Length;
     }
 
-    /// <summary>The element as an integer, if it is one or its bytes are one's canonical form.</summary>
+    /// <summary>Gets the element as an integer, if it is stored as one or its bytes are an integer's canonical decimal form.</summary>
     public bool TryGetInteger(out long integer)
     {
         if (!_isInteger)

@@ -9,25 +9,25 @@ public sealed class EncodingLimits
     /// <summary>The default of <see cref="ListPlainLength"/>.</summary>
     public const long ListPlainLengthDefault = 1L << 30;
 
-    /// <summary><c>hash-max-listpack-entries</c>: fields of a compact hash.</summary>
+    /// <summary><c>hash-max-listpack-entries</c>: the most fields of a compact hash.</summary>
     public long HashMaxListpackEntries { get; set; } = 512;
 
-    /// <summary><c>hash-max-listpack-value</c>: bytes of a field or value in it.</summary>
+    /// <summary><c>hash-max-listpack-value</c>: the longest field or value of a compact hash, in bytes.</summary>
     public long HashMaxListpackValue { get; set; } = 64;
 
-    /// <summary><c>set-max-intset-entries</c>: members of a set of integers.</summary>
+    /// <summary><c>set-max-intset-entries</c>: the most members of a compact set of integers.</summary>
     public long SetMaxIntsetEntries { get; set; } = 512;
 
-    /// <summary><c>set-max-listpack-entries</c>: members of a compact set of strings.</summary>
+    /// <summary><c>set-max-listpack-entries</c>: the most members of a compact set of strings.</summary>
     public long SetMaxListpackEntries { get; set; } = 128;
 
-    /// <summary><c>set-max-listpack-value</c>: bytes of a member in it.</summary>
+    /// <summary><c>set-max-listpack-value</c>: the longest member of a compact set of strings, in bytes.</summary>
     public long SetMaxListpackValue { get; set; } = 64;
 
-    /// <summary><c>zset-max-listpack-entries</c>: members of a compact sorted set.</summary>
+    /// <summary><c>zset-max-listpack-entries</c>: the most members of a compact sorted set.</summary>
     public long ZsetMaxListpackEntries { get; set; } = 128;
 
-    /// <summary><c>zset-max-listpack-value</c>: bytes of a member in it.</summary>
+    /// <summary><c>zset-max-listpack-value</c>: the longest member of a compact sorted set, in bytes.</summary>
     public long ZsetMaxListpackValue { get; set; } = 64;
 
     /// <summary><c>list-max-listpack-size</c>: elements of a list's node if positive; -1 to -5: 4, 8, 16, 32, 64 KB.</summary>
@@ -38,10 +38,10 @@ public sealed class EncodingLimits
     /// </summary>
     public long ListPlainLength { get; set; } = ListPlainLengthDefault;
 
-    /// <summary><c>stream-node-max-bytes</c>; 0: no limit.</summary>
+    /// <summary><c>stream-node-max-bytes</c>: the most bytes of a stream node; 0 for no limit.</summary>
     public long StreamNodeMaxBytes { get; set; } = 4096;
 
-    /// <summary><c>stream-node-max-entries</c>; 0: no limit.</summary>
+    /// <summary><c>stream-node-max-entries</c>: the most entries of a stream node; 0 for no limit.</summary>
     public long StreamNodeMaxEntries { get; set; } = 100;
 
     /// <summary>Takes over all limits of <paramref name="other"/>.</summary>

@@ -8,10 +8,10 @@ public static class BloomAccess
     /// <summary>Bytes that <see cref="WriteNewHeader"/> writes.</summary>
     public const int NewHeaderLength = BloomHeader.Length + BloomLayer.Length;
 
-    /// <summary>Reads the filter of an entry from the database or a snapshot.</summary>
+    /// <summary>Opens an entry's Bloom filter for reading. The entry may come from the database or a snapshot.</summary>
     public static BloomView ReadBloom(this Entry entry) => new(entry.Block);
 
-    /// <summary>Changes the filter of an entry of the database.</summary>
+    /// <summary>Opens an entry's Bloom filter for editing.</summary>
     public static BloomEditor EditBloom(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Writes the header of an empty filter. <see cref="Measure"/> tells whether it is within the limits.</summary>

@@ -9,7 +9,7 @@ public readonly unsafe struct BloomEditor
 
     internal BloomEditor(ValueLocation location) => _location = location;
 
-    /// <summary>The filter as it is now.</summary>
+    /// <summary>A read-only view of the Bloom filter's current state.</summary>
     public BloomView View => new(_location.Block);
 
     /// <summary>Bytes that <see cref="Grow"/> would take; 0 if the filter cannot grow any further.</summary>
@@ -28,7 +28,7 @@ public readonly unsafe struct BloomEditor
         }
     }
 
-    /// <summary>Adds an item to the newest layer, unless some layer seems to have it.</summary>
+    /// <summary>Adds an item to the Bloom filter's newest layer, unless some layer reports it as present.</summary>
     public FilterInsertResult Add(ReadOnlySpan<byte> item)
     {
         var root = Root;
@@ -51,7 +51,7 @@ public readonly unsafe struct BloomEditor
         return FilterInsertResult.Added;
     }
 
-    /// <summary>Adds an empty layer. <see cref="NextLayerBytes"/> must not be 0.</summary>
+    /// <summary>Adds an empty layer to the Bloom filter. <see cref="NextLayerBytes"/> must not be 0.</summary>
     public void Grow()
     {
         var bytes = NextLayerBytes;

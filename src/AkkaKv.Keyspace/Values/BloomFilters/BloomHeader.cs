@@ -9,10 +9,10 @@ internal enum BloomOptions : uint
 {
     None = 0,
 
-    /// <summary>A layer's size is not rounded up to a power of two. Only filters of early RedisBloom versions lack this.</summary>
+    /// <summary>The size of a Bloom filter's layer is not rounded up to a power of two. Only filters of early RedisBloom versions lack this option.</summary>
     ExactSize = 1,
 
-    /// <summary>Items are hashed to 64 bits instead of 32. Only filters of early RedisBloom versions lack this.</summary>
+    /// <summary>Items are hashed to 64 bits instead of 32. Only Bloom filters of early RedisBloom versions lack this option.</summary>
     WideHash = 4,
     NonScaling = 8,
 }

@@ -16,16 +16,16 @@ public struct BloomLayer
     // The number of hashes that the smallest positive error rate needs.
     private const int HashesMax = 1075;
 
-    // More than any layer holds, and little enough that no sum over the layers overflows.
+    // The limit on a Bloom layer's capacity: more items than any layer holds, but small enough that no sum over the layers overflows.
     private const ulong CapacityMax = 1UL << 48;
 
-    /// <summary>Length of the bit array.</summary>
+    /// <summary>The length of the Bloom layer's bit array, in bytes.</summary>
     public ulong Bytes;
 
-    /// <summary>Bits in use, if <see cref="Log2Bits"/> is 0.</summary>
+    /// <summary>The number of bits that the Bloom layer uses, if <see cref="Log2Bits"/> is 0.</summary>
     public ulong Bits;
 
-    /// <summary>Items that were added to it.</summary>
+    /// <summary>The number of items added to the Bloom layer.</summary>
     public ulong Items;
 
     /// <summary>The layer's false positive rate when it is full.</summary>
@@ -34,26 +34,26 @@ public struct BloomLayer
     /// <summary>Bits per item needed for the error rate.</summary>
     public double BitsPerItem;
 
-    /// <summary>Bits that an item sets.</summary>
+    /// <summary>The number of bits that each item sets in the Bloom layer.</summary>
     public uint Hashes;
 
-    /// <summary>Items that make it full.</summary>
+    /// <summary>The number of items at which the Bloom layer is full.</summary>
     public ulong Capacity;
 
-    /// <summary>Unless 0, two to this power bits are used.</summary>
+    /// <summary>The base-2 logarithm of the number of bits that the Bloom layer uses; 0 if <see cref="Bits"/> gives that number.</summary>
     public byte Log2Bits;
 
-    /// <summary>The number of bits that hashes are reduced to.</summary>
+    /// <summary>The number of bits that the Bloom layer uses, which is the modulus for an item's hashes.</summary>
     public readonly ulong UsedBits => Log2Bits == 0 ? Bits : 1UL << Log2Bits;
 
-    /// <summary>Whether every probe lies inside the bit array, and the numbers fit each other.</summary>
+    /// <summary>Whether the Bloom layer's parameters agree with each other, and every probe lies inside its bit array.</summary>
     internal readonly bool IsConsistent =>
         Log2Bits < 64 && UsedBits > 0 && UsedBits <= Bytes * 8 && Bits <= Bytes * 8
         && ErrorRate is > 0 and < 1
         && Hashes is > 0 and <= HashesMax && Hashes == Math.Ceiling(Ln2 * BitsPerItem)
         && Capacity is > 0 and <= CapacityMax && Items <= Capacity;
 
-    /// <summary>An empty layer, sized as Redis does. It has no bytes if it cannot be built.</summary>
+    /// <summary>Describes an empty Bloom layer, sized as in Redis. Its byte count is 0 if it cannot be built.</summary>
     internal static BloomLayer For(double capacity, double errorRate, BloomOptions options)
     {
         var bitsPerItem = -(Math.Log(errorRate) / Ln2Squared);

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.BloomFilters;
 
-/// <summary>The operations of Bloom filters.</summary>
+/// <summary>Implements the per-type operations, such as saving and loading, for Bloom filters.</summary>
 internal sealed class BloomOperations() : FilterOperations<BloomProbes>("MBbloom--", version: 4)
 {
     // The RDB encoding versions that introduced each field.

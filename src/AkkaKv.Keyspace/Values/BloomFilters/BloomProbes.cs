@@ -76,7 +76,7 @@ internal unsafe struct BloomProbes(BloomLayer layer)
         return (ulong)(excess + ((excess >> 63) & (long)_bits));
     }
 
-    /// <summary>A number whose lowest bit is the probed one.</summary>
+    /// <summary>Reads the Bloom filter bit for a hash, and returns it as the lowest bit of the result.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private readonly int Bit(byte* data, ulong hash)
     {

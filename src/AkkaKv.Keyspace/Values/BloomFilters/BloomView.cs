@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Filters;
 
 namespace AkkaKv.Keyspace.Values.BloomFilters;
 
-/// <summary>The value in the block of a Bloom filter's key.</summary>
+/// <summary>The root of a Bloom filter, stored as the value in its key's block.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct BloomRoot
 {
@@ -23,19 +23,19 @@ public readonly unsafe struct BloomView
     /// <summary>Number of items added, excluding those that the filter reported as already present.</summary>
     public long Items => (long)_root->Items;
 
-    /// <summary>The number of layers.</summary>
+    /// <summary>The number of layers (sub-filters) of the Bloom filter.</summary>
     public int LayerCount => _root->Chain.Count;
 
-    /// <summary>Bytes of all bit arrays.</summary>
+    /// <summary>The total size of the Bloom filter's bit arrays, in bytes.</summary>
     public long DataBytes => _root->Chain.DataBytes;
 
-    /// <summary>Whether it grows when it is full.</summary>
+    /// <summary>Whether the Bloom filter grows when it is full.</summary>
     public bool IsScaling => (_root->Options & BloomOptions.NonScaling) == 0;
 
-    /// <summary>The factor between the capacities of two layers.</summary>
+    /// <summary>The factor by which each new layer of the Bloom filter exceeds the capacity of the previous one.</summary>
     public long Expansion => _root->Expansion;
 
-    /// <summary>Bits of each of an item's hashes.</summary>
+    /// <summary>The width in bits of the item hashes that the Bloom filter uses.</summary>
     public int HashWidth => (_root->Options & BloomOptions.WideHash) != 0 ? 64 : 32;
 
     /// <summary>Bytes that <see cref="WriteHeader"/> writes.</summary>
@@ -43,14 +43,14 @@ public readonly unsafe struct BloomView
 
     internal BloomOptions Options => _root->Options;
 
-    /// <summary>Describes a layer; 0 is the oldest.</summary>
+    /// <summary>Gets the parameters of a Bloom filter layer; index 0 is the oldest.</summary>
     public BloomLayer LayerAt(int index)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)index, (uint)LayerCount);
         return _root->Chain.Layers[index].Shape.Layer;
     }
 
-    /// <summary>True if the item was added, and at the filter's error rate for one that was not.</summary>
+    /// <summary>Whether the Bloom filter reports an item as present. False positives occur at the filter's error rate.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Contains(BloomHash.Of(item, _root->Options));
 
     /// <summary>
@@ -58,7 +58,7 @@ public readonly unsafe struct BloomView
     /// </summary>
     public ReadOnlySpan<byte> DataFrom(long offset) => _root->Chain.From(offset);
 
-    /// <summary>Writes everything but the bit arrays, as BF.SCANDUMP has it.</summary>
+    /// <summary>Writes the Bloom filter's header, which is everything but the bit arrays, in BF.SCANDUMP's format.</summary>
     public void WriteHeader(Span<byte> header)
     {
         MemoryMarshal.Write(

@@ -13,7 +13,7 @@ public readonly ref struct CountMinEditor
 
     private readonly ValueLocation _location;
 
-    /// <summary>The sketch of an entry of the database.</summary>
+    /// <summary>Opens an entry's count-min sketch for editing.</summary>
     public CountMinEditor(Database database, Entry entry) => _location = database.LocationOf(entry);
 
     private CountMinView View => new(_location.Entry);
@@ -27,8 +27,8 @@ public readonly ref struct CountMinEditor
     }
 
     /// <summary>Counts an item and returns its new estimate. Counters stop at <see cref="uint.MaxValue"/>.</summary>
-    /// <param name="item">The item.</param>
-    /// <param name="increment">Not negative.</param>
+    /// <param name="item">The item to count in the sketch.</param>
+    /// <param name="increment">The amount to add to the item's count; not negative.</param>
     public uint Add(ReadOnlySpan<byte> item, long increment)
     {
         _location.BeginChange();

@@ -19,13 +19,13 @@ public readonly ref struct CountMinView
 
     private readonly Span<byte> _bytes;
 
-    /// <summary>The sketch of an entry from the database or a snapshot.</summary>
+    /// <summary>Opens an entry's count-min sketch for reading. The entry may come from the database or a snapshot.</summary>
     public CountMinView(Entry entry) => _bytes = entry.Block.Value;
 
-    /// <summary>Counters in a row.</summary>
+    /// <summary>The number of counters in each row of the count-min sketch.</summary>
     public int Width => Head.Width;
 
-    /// <summary>Number of rows.</summary>
+    /// <summary>The number of rows of the count-min sketch.</summary>
     public int Depth => Head.Depth;
 
     /// <summary>The sum of all increments. It wraps around, as in Redis.</summary>
@@ -38,7 +38,7 @@ public readonly ref struct CountMinView
     /// <summary>Whether a sketch of these dimensions is within the limits.</summary>
     public static bool Allows(long width, long depth) => width >= 1 && depth is >= 1 and <= DepthMax && width <= CountersMax / depth;
 
-    /// <summary>Bytes of a sketch that is within the limits.</summary>
+    /// <summary>The size in bytes of a count-min sketch with these dimensions, which must be within the limits.</summary>
     public static int SizeOf(int width, int depth) => CountMinHead.Size + (width * depth * sizeof(uint));
 
     /// <summary>The estimated count of an item, which is never too low unless it is <see cref="uint.MaxValue"/>.</summary>

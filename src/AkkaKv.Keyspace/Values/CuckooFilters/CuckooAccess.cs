@@ -5,10 +5,10 @@ namespace AkkaKv.Keyspace.Values.CuckooFilters;
 /// <summary>Reads, edits and creates a cuckoo filter in a database.</summary>
 public static class CuckooAccess
 {
-    /// <summary>Reads the filter of an entry from the database or a snapshot.</summary>
+    /// <summary>Opens an entry's cuckoo filter for reading. The entry may come from the database or a snapshot.</summary>
     public static CuckooView ReadCuckoo(this Entry entry) => new(entry.Block);
 
-    /// <summary>Changes the filter of an entry of the database.</summary>
+    /// <summary>Opens an entry's cuckoo filter for editing.</summary>
     public static CuckooEditor EditCuckoo(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with the filter of a header that <see cref="CuckooHeader.Measure"/> accepts. All slots are free.</summary>

@@ -65,7 +65,7 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
         return false;
     }
 
-    /// <summary>Puts an item into its first bucket, and returns the one that had the slot.</summary>
+    /// <summary>Puts a fingerprint into its first cuckoo bucket, and returns the fingerprint that it displaced.</summary>
     private CuckooItem Exchange(byte* data, CuckooItem item, int move)
     {
         var slot = At(data, item.Home) + (move % size);

@@ -15,7 +15,7 @@ public readonly unsafe struct CuckooEditor
 
     internal CuckooEditor(ValueLocation location) => _location = location;
 
-    /// <summary>The filter as it is now.</summary>
+    /// <summary>A read-only view of the cuckoo filter's current state.</summary>
     public CuckooView View => new(_location.Block);
 
     /// <summary>Bytes that <see cref="Grow"/> would take; 0 if the filter cannot grow any further.</summary>
@@ -50,7 +50,7 @@ public readonly unsafe struct CuckooEditor
         return FilterInsertResult.Added;
     }
 
-    /// <summary>Removes an item once. False if the filter does not have it.</summary>
+    /// <summary>Removes one occurrence of an item from the cuckoo filter. False if the filter does not have the item.</summary>
     public bool Delete(ReadOnlySpan<byte> item)
     {
         var hashed = CuckooItem.Of(item);
@@ -95,7 +95,7 @@ public readonly unsafe struct CuckooEditor
         Root->Deletions = 0;
     }
 
-    /// <summary>Adds an empty layer. <see cref="NextLayerBytes"/> must not be 0.</summary>
+    /// <summary>Adds an empty layer to the cuckoo filter. <see cref="NextLayerBytes"/> must not be 0.</summary>
     public void Grow()
     {
         var bytes = (int)NextLayerBytes;

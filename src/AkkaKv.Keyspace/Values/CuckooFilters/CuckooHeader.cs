@@ -11,22 +11,22 @@ public struct CuckooHeader
     /// <summary>Size of the header in bytes.</summary>
     public const int Length = 38;
 
-    /// <summary>The largest bucket, as in Redis.</summary>
+    /// <summary>The most fingerprints in a cuckoo filter's bucket, as in Redis.</summary>
     public const int BucketSizeMax = byte.MaxValue;
 
-    /// <summary>Items that were added and not deleted.</summary>
+    /// <summary>The number of items that were added to the cuckoo filter and not deleted.</summary>
     public ulong Items;
 
-    /// <summary>Buckets of the oldest layer, a power of two.</summary>
+    /// <summary>The number of buckets in the cuckoo filter's oldest layer, a power of two.</summary>
     public ulong Buckets;
 
-    /// <summary>Deletions since the last compaction.</summary>
+    /// <summary>The number of deletions since the cuckoo filter's last compaction.</summary>
     public ulong Deletions;
 
-    /// <summary>The number of layers.</summary>
+    /// <summary>The number of layers (sub-filters) of the cuckoo filter.</summary>
     public ulong LayerCount;
 
-    /// <summary>Fingerprints in a bucket, of one byte each.</summary>
+    /// <summary>The number of one-byte fingerprints in each bucket of the cuckoo filter.</summary>
     public ushort BucketSize;
 
     /// <summary>How many fingerprints an insertion may displace before it gives up.</summary>
@@ -45,8 +45,8 @@ public struct CuckooHeader
         Expansion = (ushort)BitOperations.RoundUpToPowerOf2((uint)expansion),
     };
 
-    /// <summary>Bytes of all buckets; -1 if the header is damaged or exceeds a limit.</summary>
-    /// <remarks>A fingerprint's two buckets lead to each other only if every layer has a power of two of them.</remarks>
+    /// <summary>Computes the size in bytes of the cuckoo filter's buckets; -1 if the header is damaged or exceeds a limit.</summary>
+    /// <remarks>A fingerprint's two buckets lead to each other only if every layer's bucket count is a power of two.</remarks>
     public readonly long Measure()
     {
         if (BucketSize is 0 or > BucketSizeMax || IterationsMax == 0 || LayerCount == 0

@@ -4,10 +4,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
-/// <summary>The operations of cuckoo filters.</summary>
+/// <summary>Implements the per-type operations, such as saving and loading, for cuckoo filters.</summary>
 internal sealed class CuckooOperations() : FilterOperations<CuckooBuckets>("MBbloomCF", version: 4)
 {
-    // Earlier versions of the saved form have no parameters, because all filters had the same.
+    // The first RDB encoding version that saves a cuckoo filter's parameters. Before it, all filters had the same parameters.
     private const int VersionWithParameters = 4;
 
     public override DataType Type => DataType.Cuckoo;

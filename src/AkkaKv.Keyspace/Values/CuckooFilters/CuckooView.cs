@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Filters;
 
 namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
-/// <summary>The value in the block of a cuckoo filter's key.</summary>
+/// <summary>The root of a cuckoo filter, stored as the value in its key's block.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct CuckooRoot(CuckooHeader header)
 {
@@ -21,13 +21,13 @@ public readonly unsafe struct CuckooView
 
     internal CuckooView(EntryBlock entry) => _root = (CuckooRoot*)entry.ValueAddress;
 
-    /// <summary>The number of layers.</summary>
+    /// <summary>The number of layers (sub-filters) of the cuckoo filter.</summary>
     public int LayerCount => _root->Chain.Count;
 
-    /// <summary>Bytes of all buckets.</summary>
+    /// <summary>The total size of the cuckoo filter's buckets, in bytes.</summary>
     public long DataBytes => _root->Chain.DataBytes;
 
-    /// <summary>Everything but the buckets.</summary>
+    /// <summary>The cuckoo filter's parameters and counters, without its buckets.</summary>
     public CuckooHeader Header => new()
     {
         Items = _root->Items,

@@ -3,7 +3,7 @@ namespace AkkaKv.Keyspace.Values.Filters;
 /// <summary>The outcome of adding an item to a filter. Only <see cref="Added"/> has changed it.</summary>
 public enum FilterInsertResult
 {
-    /// <summary>The item was added.</summary>
+    /// <summary>The item was added to the Bloom or cuckoo filter.</summary>
     Added,
 
     /// <summary>The filter seems to have the item already.</summary>

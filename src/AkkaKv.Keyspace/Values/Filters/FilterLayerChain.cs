@@ -21,20 +21,20 @@ internal unsafe struct FilterLayerChain<TShape>
 {
     public FilterLayer<TShape>* Layers;
 
-    /// <summary>The sum of the layers' lengths.</summary>
+    /// <summary>The total data size of the filter's layers, in bytes.</summary>
     public long DataBytes;
 
-    /// <summary>Bytes of native memory that the blocks take.</summary>
+    /// <summary>Bytes of native memory that the blocks of the filter's layers take.</summary>
     public long Cost;
     public int Count;
     private byte _sizeClass;
 
     public readonly FilterLayer<TShape>* Newest => Layers + Count - 1;
 
-    /// <summary>Adds a layer of zeros. The content stays as it was if there is no memory.</summary>
+    /// <summary>Adds a zero-filled layer to the filter. The filter stays unchanged if memory runs out.</summary>
     public void Append(NativeHeap heap, int length, in TShape shape) => NativeMemory.Clear(AppendUndefined(heap, length, shape), (nuint)length);
 
-    /// <summary>Adds a layer with a copy of <paramref name="data"/>.</summary>
+    /// <summary>Adds a layer with a copy of <paramref name="data"/> to the filter.</summary>
     public void Append(NativeHeap heap, ReadOnlySpan<byte> data, in TShape shape) =>
         data.CopyTo(new Span<byte>(AppendUndefined(heap, data.Length, shape), data.Length));
 

@@ -3,18 +3,16 @@ namespace AkkaKv.Keyspace.Values.Filters;
 /// <summary>The limits of Bloom and cuckoo filters. Both consist of layers, which Redis calls sub-filters; a full filter grows by adding one.</summary>
 public static class FilterLimits
 {
-    /// <summary>
-    /// Bytes of one layer. RDB files have it as one string, and this is the longest that the reader takes. It holds Redis's largest capacity at 1% errors.
-    /// </summary>
+    /// <summary>The most bytes of one filter layer. RDB files store a layer as one string, and this is the longest that the reader accepts. It holds Redis's largest capacity at 1% errors.</summary>
     public const int LayerBytesMax = 1536 * 1024 * 1024;
 
-    /// <summary>Bytes of all layers of a filter.</summary>
+    /// <summary>The most bytes of all layers of a Bloom or cuckoo filter together.</summary>
     public const long BytesMax = 4L * 1024 * 1024 * 1024;
 
-    /// <summary>Layers of a filter. A lookup visits all of them.</summary>
+    /// <summary>The most layers of a Bloom or cuckoo filter. A lookup visits all of them.</summary>
     public const int LayersMax = 4096;
 
-    /// <summary>The largest capacity that a command may ask for, as in Redis.</summary>
+    /// <summary>The largest filter capacity that a command may ask for, as in Redis.</summary>
     public const int CapacityMax = 1 << 30;
 
     /// <summary>The largest factor between the sizes of two layers that a command may ask for, as in Redis.</summary>

@@ -11,7 +11,7 @@ internal abstract unsafe class FilterOperations<TShape>(string moduleName, int v
     // A filter that is larger is moved in chunks of this size: RESTORE cannot carry every filter, and needs several copies of the one it carries.
     private const int MovedChunkBytes = 1024 * 1024;
 
-    /// <summary>The command that takes a header or a chunk.</summary>
+    /// <summary>The name of the command that loads a filter's header or one chunk of its data.</summary>
     protected abstract ReadOnlySpan<byte> LoadCommand { get; }
 
     public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget)
@@ -88,7 +88,7 @@ internal abstract unsafe class FilterOperations<TShape>(string moduleName, int v
         commands.Argument(entry.ExpireAtMs);
     }
 
-    /// <summary>The next field, which must be a number of at most <paramref name="max"/>.</summary>
+    /// <summary>Reads the next saved field of a filter, which must be a number of at most <paramref name="max"/>.</summary>
     protected static ulong TakeAtMost(ModuleFields fields, ulong max) =>
         fields.TakeNumber() is var number && number <= max ? number : throw new InvalidDataException($"it has the number {number} where the limit is {max}");
 

@@ -12,17 +12,17 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ExpiringHashRoot
 {
-    /// <summary>The fields, and the bytes that all of this takes.</summary>
+    /// <summary>The hash's table of fields, and the memory usage of the whole hash.</summary>
     public HashRoot Hash;
 
-    /// <summary>The fields that expire, by time.</summary>
+    /// <summary>The hash's expiring fields, ordered by expiry time.</summary>
     public TreeRoot Expiries;
 
-    /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
+    /// <summary>Frees part of a large hash with expiring fields; see <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
     public static bool FreeSome(ExpiringHashRoot* root, NativeHeap heap, ref int budget) =>
         new CountedTree(&root->Expiries, heap).FreeSome(ref budget, ownsElements: false) && HashRoot.FreeSome(&root->Hash, heap, ref budget);
 
-    /// <summary>See <see cref="Types.IStructureOperations.Copy"/>.</summary>
+    /// <summary>Copies a large hash with expiring fields; see <see cref="Types.IStructureOperations.Copy"/>.</summary>
     public static void Copy(ExpiringHashRoot* source, ExpiringHashRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         var before = heap.UsedBytes;

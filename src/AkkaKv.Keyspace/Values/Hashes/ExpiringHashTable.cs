@@ -7,9 +7,9 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 /// <summary>
 /// A large hash with expiring fields: a table of all fields, and a tree of those that expire in the order of time. The struct is a stateless handle to a root.
 /// </summary>
-/// <param name="root">The root.</param>
-/// <param name="heap">The heap that holds the blocks; may be null for one that is only read.</param>
-/// <param name="hasher">The hash function; may be null for one that is only walked.</param>
+/// <param name="root">The root of the large hash with expiring fields.</param>
+/// <param name="heap">The heap that holds the hash's blocks; may be null if the hash is only read.</param>
+/// <param name="hasher">The hash function; may be null if the hash is only enumerated.</param>
 internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {
     /// <summary>When the next field expires, or <see cref="Database.NoExpiry"/>.</summary>
@@ -36,7 +36,7 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
         location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(HashRoot)));
     }
 
-    /// <summary>Converts a compact hash with expiring fields to this form.</summary>
+    /// <summary>Converts a compact hash with expiring fields to a large one.</summary>
     public static void Convert(ValueLocation location)
     {
         var heap = location.Heap;
@@ -61,10 +61,10 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
         location.Convert(ValueLayout.ExpiringStructured, new ReadOnlySpan<byte>(&root, sizeof(ExpiringHashRoot)));
     }
 
-    /// <summary>How many fields have expired and are still there.</summary>
+    /// <summary>Counts the hash fields that have expired but are not removed yet.</summary>
     public long CountExpired(long nowMs) => nowMs <= 0 ? 0 : Expiries.Rank(new ScoreBound(nowMs, behind: false));
 
-    /// <summary>Gives a field a value. Returns whether the field is new.</summary>
+    /// <summary>Sets a hash field's value. Returns whether the field is new.</summary>
     public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, bool keepsExpiry)
     {
         var before = heap!.UsedBytes;
@@ -79,7 +79,7 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
         return added;
     }
 
-    /// <summary>Removes a field. False if there is none.</summary>
+    /// <summary>Removes a hash field. False if the field does not exist.</summary>
     public bool Remove(ReadOnlySpan<byte> field)
     {
         var before = heap!.UsedBytes;
@@ -89,7 +89,7 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
         return removed;
     }
 
-    /// <summary>Sets when a field expires, which must be there.</summary>
+    /// <summary>Sets the expiry time of an existing hash field.</summary>
     public void SetExpiry(ReadOnlySpan<byte> field, long expireAtMs)
     {
         var before = heap!.UsedBytes;

@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 /// <param name="location">The value's location. The caller has already called BeginChange.</param>
 internal readonly ref struct ExpiringListpack(ValueLocation location)
 {
-    /// <summary>Entries of one field.</summary>
+    /// <summary>The listpack entries per hash field: name, value and expiry.</summary>
     public const int EntriesPerField = 3;
 
     private const long Never = 0;
@@ -20,7 +20,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
 
     private PackedEditor Packed => new(location);
 
-    /// <summary>The offset of a field, or -1.</summary>
+    /// <summary>Finds a hash field's offset in the listpack; -1 if the field is missing.</summary>
     public static int Find(ReadOnlySpan<byte> pack, Element field) => Listpack.Find(pack, field, Listpack.First(pack), EntriesPerField - 1);
 
     /// <summary>When the field at an offset expires, or <see cref="Database.NoExpiry"/>.</summary>
@@ -86,7 +86,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
     /// <summary>Converts the value back to an ordinary compact hash.</summary>
     public static void End(ValueLocation location) => Rewrite(location, ValueLayout.Packed, EntriesPerField);
 
-    /// <summary>Gives a field a value. Returns whether the field is new.</summary>
+    /// <summary>Sets a hash field's value. Returns whether the field is new.</summary>
     public bool Set(Element field, Element value, bool keepsExpiry)
     {
         var packed = Packed;
@@ -107,10 +107,10 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
         return false;
     }
 
-    /// <summary>Removes fields from an offset on.</summary>
+    /// <summary>Removes consecutive hash fields, starting at a listpack offset.</summary>
     public void Remove(int at, int count) => Packed.Delete(at, count * EntriesPerField);
 
-    /// <summary>Sets when the field at an offset expires, and puts it where it then belongs.</summary>
+    /// <summary>Sets the expiry of the hash field at a listpack offset, and moves the field to keep the expiry order.</summary>
     public void SetExpiry(int at, long expireAtMs)
     {
         var packed = Packed;
@@ -131,7 +131,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
 
     private static int ExpiryAt(ReadOnlySpan<byte> pack, int at) => Listpack.Behind(pack, Listpack.Behind(pack, at));
 
-    /// <summary>The first field that expires later, or the end.</summary>
+    /// <summary>The listpack offset of the first hash field that expires after the given time, or of the listpack's end.</summary>
     private static int InsertionOffset(ReadOnlySpan<byte> pack, long expiry, int except)
     {
         var end = Listpack.TotalBytes(pack) - 1;

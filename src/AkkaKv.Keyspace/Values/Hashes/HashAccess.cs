@@ -8,10 +8,10 @@ public static class HashAccess
     /// <summary>Reads the hash of an entry from the database or a snapshot.</summary>
     public static HashView ReadHash(this Database database, Entry entry) => new(entry.Block, database.Contents.Hasher);
 
-    /// <summary>As the other overload, without the fields that have expired at <paramref name="nowMs"/>, Unix milliseconds.</summary>
+    /// <summary>Opens an entry's hash for reading, hiding the fields that have expired at <paramref name="nowMs"/>, Unix milliseconds.</summary>
     public static HashView ReadHash(this Database database, Entry entry, long nowMs) => new(entry.Block, database.Contents.Hasher, nowMs);
 
-    /// <summary>Changes the hash of an entry of the database.</summary>
+    /// <summary>Opens an entry's hash for editing.</summary>
     public static HashEditor EditHash(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty hash; the caller puts something into it or removes the key.</summary>

@@ -20,7 +20,7 @@ public readonly unsafe ref struct HashEditor
     /// <summary>The hash as it is now, valid until the next change.</summary>
     public HashView View => new(_location.Block, _location.Hasher);
 
-    /// <summary>The key's entry as it is now.</summary>
+    /// <summary>The current entry of the hash's key.</summary>
     public Entry Entry => _location.Entry;
 
     private HashRoot* Root => (HashRoot*)_location.Address;
@@ -34,7 +34,7 @@ public readonly unsafe ref struct HashEditor
     /// <summary>Gives a field a value, and takes its expiry away. Returns whether the field is new.</summary>
     public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value) => Set(field, value, keepsExpiry: false);
 
-    /// <summary>Gives a field a value. Returns whether the field is new.</summary>
+    /// <summary>Sets a hash field's value. Returns whether the field is new.</summary>
     public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, bool keepsExpiry)
     {
         _location.BeginChange();
@@ -59,7 +59,7 @@ public readonly unsafe ref struct HashEditor
         return added;
     }
 
-    /// <summary>Removes a field. False if there is none.</summary>
+    /// <summary>Removes a hash field. False if the field does not exist.</summary>
     public bool Remove(ReadOnlySpan<byte> field)
     {
         _location.BeginChange();
@@ -130,9 +130,9 @@ public readonly unsafe ref struct HashEditor
     /// <summary>
     /// Removes up to <paramref name="max"/> fields that have expired, the earliest ones first, and returns how many.
     /// </summary>
-    /// <param name="nowMs">The time, Unix milliseconds.</param>
-    /// <param name="max">How many at most.</param>
-    /// <param name="state">Handed to <paramref name="expired"/>.</param>
+    /// <param name="nowMs">The current time, Unix milliseconds.</param>
+    /// <param name="max">The most expired fields to remove.</param>
+    /// <param name="state">The caller's state, passed to the <paramref name="expired"/> callback.</param>
     /// <param name="expired">Called with each field before it is removed.</param>
     public int RemoveExpired<TState>(long nowMs, int max, ref TState state, HashFieldVisitor<TState> expired)
     {
@@ -168,7 +168,7 @@ public readonly unsafe ref struct HashEditor
         return count;
     }
 
-    /// <summary>Makes room for this many fields in a hash that is empty yet: one that will be large is a table from the start.</summary>
+    /// <summary>Reserves room for this many fields in an empty hash. A hash that will be large becomes a hash table at once.</summary>
     public void Reserve(long count)
     {
         if (count <= _location.Limits.HashMaxListpackEntries || View.Count > 0)

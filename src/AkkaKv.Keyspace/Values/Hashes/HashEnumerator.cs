@@ -15,7 +15,7 @@ public ref struct HashEnumerator
     private int _next;
 
     /// <param name="pack">A listpack of fields and values, and of expiries if <paramref name="hasExpiries"/>.</param>
-    /// <param name="from">The first field, or the end.</param>
+    /// <param name="from">The listpack offset of the first field to enumerate, or of the listpack's end.</param>
     /// <param name="hasExpiries">Whether an expiry follows each value.</param>
     internal HashEnumerator(ReadOnlySpan<byte> pack, int from, bool hasExpiries)
     {
@@ -24,8 +24,8 @@ public ref struct HashEnumerator
         _hasExpiries = hasExpiries;
     }
 
-    /// <param name="elements">The fields.</param>
-    /// <param name="nowMs">Those that have expired by then are passed over.</param>
+    /// <param name="elements">The enumerator over the table of a large hash's fields.</param>
+    /// <param name="nowMs">The time, in Unix milliseconds, by which expired fields are skipped.</param>
     internal HashEnumerator(TableEnumerator elements, long nowMs)
     {
         _elements = elements;
@@ -47,7 +47,7 @@ public ref struct HashEnumerator
         }
     }
 
-    /// <summary>Finds the next field; false at the end.</summary>
+    /// <summary>Advances to the next hash field; false at the end.</summary>
     public bool MoveNext()
     {
         if (_pack.IsEmpty)

@@ -17,10 +17,10 @@ public readonly ref struct HashField
         ExpireAtMs = element.ExpireAtMs;
     }
 
-    /// <summary>The field.</summary>
+    /// <summary>The hash field's name.</summary>
     public Element Name { get; }
 
-    /// <summary>The field's value.</summary>
+    /// <summary>The hash field's value.</summary>
     public Element Value { get; }
 
     /// <summary>When the field expires, Unix milliseconds, or <see cref="Database.NoExpiry"/>.</summary>
@@ -28,6 +28,6 @@ public readonly ref struct HashField
 }
 
 /// <summary>Called with each field that a walk finds. It must not change the database.</summary>
-/// <param name="state">The caller's state.</param>
+/// <param name="state">The state that the caller passed to the iteration.</param>
 /// <param name="field">The field, valid during the call.</param>
 public delegate void HashFieldVisitor<TState>(ref TState state, HashField field);

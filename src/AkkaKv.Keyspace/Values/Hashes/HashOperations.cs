@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>The operations of hashes, with and without fields that expire.</summary>
+/// <summary>Implements the per-type operations, such as saving and freeing, for hashes with and without expiring fields.</summary>
 internal sealed unsafe class HashOperations : TableOperations, ICollectionOperations
 {
     public override DataType Type => DataType.Hash;
@@ -161,10 +161,10 @@ internal sealed unsafe class HashOperations : TableOperations, ICollectionOperat
 
     private static HashRoot* RootOf(EntryBlock entry) => (HashRoot*)entry.ValueAddress;
 
-    /// <summary>A view for enumerating, which needs no hasher.</summary>
+    /// <summary>Creates a hash view that is only enumerated, and so needs no hash function.</summary>
     private static HashView ViewOf(Entry entry) => new(entry.Block, hasher: null);
 
-    /// <summary>Relative to the first expiry of the hash, plus one; 0: the field does not expire.</summary>
+    /// <summary>Saves a field's expiry relative to the hash's earliest expiry, plus one; 0 means that the field does not expire.</summary>
     private static void SaveExpiry(long expireAtMs, long nextExpiryMs, IValueOutput output) =>
         output.Number(expireAtMs == Database.NoExpiry ? 0 : (ulong)(expireAtMs - nextExpiryMs + 1));
 }

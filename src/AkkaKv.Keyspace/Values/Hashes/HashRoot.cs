@@ -8,16 +8,16 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct HashRoot
 {
-    /// <summary>The fields.</summary>
+    /// <summary>The hash table of the hash's fields.</summary>
     public TableRoot Fields;
 
     /// <summary>Bytes of the heap that fields and table take.</summary>
     public long Bytes;
 
-    /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
+    /// <summary>Frees part of a large hash; see <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
     public static bool FreeSome(HashRoot* root, NativeHeap heap, ref int budget) => ElementTable.FreeSome(&root->Fields, heap, ref budget);
 
-    /// <summary>See <see cref="Types.IStructureOperations.Copy"/>.</summary>
+    /// <summary>Copies a large hash; see <see cref="Types.IStructureOperations.Copy"/>.</summary>
     public static void Copy(HashRoot* source, HashRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         *target = default;

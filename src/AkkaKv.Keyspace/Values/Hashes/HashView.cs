@@ -28,7 +28,7 @@ public readonly unsafe ref struct HashView
         _nowMs = nowMs;
     }
 
-    /// <summary>Number of fields.</summary>
+    /// <summary>The number of fields in the hash.</summary>
     public long Count
     {
         get
@@ -45,7 +45,7 @@ public readonly unsafe ref struct HashView
     /// <summary>Whether the hash is a listpack.</summary>
     public bool IsPacked => !_block.IsStructured;
 
-    /// <summary>The listpack; only if the hash is one.</summary>
+    /// <summary>The listpack of a compact hash. Must not be read for a large hash.</summary>
     public ReadOnlySpan<byte> Pack
     {
         get
@@ -75,7 +75,7 @@ public readonly unsafe ref struct HashView
 
     private ExpiringHashTable Expiring => new((ExpiringHashRoot*)_block.ValueAddress, null, _hasher);
 
-    /// <summary>How many fields have expired at this time and are still there.</summary>
+    /// <summary>Counts the hash fields that have expired at the given time but are not removed yet.</summary>
     public long CountExpired(long nowMs)
     {
         if (!_block.HasExpiringFields || nowMs <= 0)
@@ -150,7 +150,7 @@ public readonly unsafe ref struct HashView
         return expireAtMs == Database.NoExpiry || _nowMs <= expireAtMs;
     }
 
-    /// <summary>Whether there is a field.</summary>
+    /// <summary>Whether the hash has a field of this name.</summary>
     public bool Contains(ReadOnlySpan<byte> field)
     {
         if (_block.HasExpiringFields)
@@ -161,7 +161,7 @@ public readonly unsafe ref struct HashView
         return IsPacked ? Find(Pack, Element.Canonical(field)) >= 0 : !Fields.Find(field).IsNull;
     }
 
-    /// <summary>Enumerates all fields.</summary>
+    /// <summary>Enumerates all fields of the hash.</summary>
     public HashEnumerator GetEnumerator()
     {
         if (!IsPacked)
@@ -175,7 +175,7 @@ public readonly unsafe ref struct HashView
     }
 
     /// <summary>A field at random, each about equally likely; <see cref="Count"/> must not be 0.</summary>
-    /// <param name="random">64 random bits.</param>
+    /// <param name="random">64 random bits that select the field.</param>
     public HashField Random(ulong random)
     {
         if (_block.HasExpiringFields)

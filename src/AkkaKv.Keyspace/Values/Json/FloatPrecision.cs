@@ -3,13 +3,13 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>The precision that arrays of numbers are rounded to: the option FPHA of JSON.SET.</summary>
 public enum FloatPrecision
 {
-    /// <summary>Numbers stay as they are written.</summary>
+    /// <summary>JSON numbers are not rounded.</summary>
     AsWritten,
 
     /// <summary>IEEE half precision.</summary>
     F16,
 
-    /// <summary>The upper half of a single-precision float.</summary>
+    /// <summary>The bfloat16 format: the upper half of a single-precision float.</summary>
     BF16,
 
     /// <summary>IEEE single precision.</summary>
@@ -22,7 +22,7 @@ public enum FloatPrecision
 /// <summary>Rounds to a <see cref="FloatPrecision"/>.</summary>
 internal static class FloatRounding
 {
-    /// <summary>The nearest number of that precision, with ties to even; infinite if the value is beyond its range.</summary>
+    /// <summary>Rounds a value to a float precision, with ties to even; the result is infinite if the value is beyond that precision's range.</summary>
     public static double Round(this FloatPrecision precision, double value)
     {
         switch (precision)

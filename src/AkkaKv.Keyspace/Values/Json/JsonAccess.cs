@@ -5,13 +5,13 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>Reads, edits and creates a JSON document in a database.</summary>
 public static unsafe class JsonAccess
 {
-    /// <summary>The top value of an entry's document.</summary>
+    /// <summary>Gets the root value of an entry's JSON document.</summary>
     public static JsonValue ReadJson(this Database database, Entry entry) => RootOf(entry);
 
     /// <summary>The cached <see cref="JsonValue.TextSize"/> of an entry's document; 0 for a small document, which does not cache it.</summary>
     public static long KnownJsonTextSize(this Database database, Entry entry) => entry.Block.IsStructured ? JsonRoot.Of(entry.Block)->TextSize : 0;
 
-    /// <summary>Changes the document of an entry of the database.</summary>
+    /// <summary>Opens an entry's JSON document for editing.</summary>
     public static JsonEditor EditJson(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with a copy of a value from a <see cref="JsonParser"/>.</summary>

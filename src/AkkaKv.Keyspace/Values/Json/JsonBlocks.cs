@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// </summary>
 internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
 {
-    /// <summary>Fills an unused cell with a copy of a packed value of any size.</summary>
+    /// <summary>Stores a copy of a packed JSON value of any size in an unused table cell.</summary>
     public void Store(byte* cell, JsonValue value)
     {
         var packed = value.Packed;
@@ -21,7 +21,7 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         }
     }
 
-    /// <summary>Fills an unused cell with a table of the children of a packed container.</summary>
+    /// <summary>Converts a packed JSON array or object to a table of its children, and stores the table in an unused cell.</summary>
     public void StoreAsTable(byte* cell, JsonValue container)
     {
         var table = CreateTable(cell, JsonTable.Empty(container.Kind == JsonKind.Object, container.Count));
@@ -54,7 +54,7 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         }
     }
 
-    /// <summary>Fills two unused cells with a name and a value.</summary>
+    /// <summary>Stores a JSON object member's name and value in two unused table cells.</summary>
     public void StoreMember(byte* row, ReadOnlySpan<byte> name, JsonValue value)
     {
         var head = Reserve(row, JsonTag.StringHeadSize(name.Length) + name.Length);
@@ -70,7 +70,7 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         }
     }
 
-    /// <summary>Changes the room for the packed value of a cell, keeps its first <paramref name="kept"/> bytes, and returns where it is now.</summary>
+    /// <summary>Resizes the storage of a cell's packed JSON value, keeping its first <paramref name="kept"/> bytes, and returns the new address.</summary>
     public byte* Resize(byte* cell, int kept, int size)
     {
         var room = *cell == JsonTag.Box ? NativeHeap.CapacityOf(JsonTag.BlockOf(cell), JsonTag.SizeClassOf(cell)) : JsonTag.CellSize;
@@ -87,14 +87,14 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         return JsonTag.Unbox(cell);
     }
 
-    /// <summary>Frees what a cell refers to, and moves another cell into it.</summary>
+    /// <summary>Replaces the JSON value in a table cell with that of another cell, and frees the old value.</summary>
     public void Replace(byte* cell, byte* successor)
     {
         Free(cell);
         Buffer.MemoryCopy(successor, cell, JsonTag.CellSize, JsonTag.CellSize);
     }
 
-    /// <summary>Makes sure that rows can be appended to the table of a cell, and returns it. The positions of members may change.</summary>
+    /// <summary>Makes room to append rows to the JSON table that a cell refers to, and returns the table. The positions of members may change.</summary>
     public JsonTable* MakeRoom(byte* cell, int rows)
     {
         var table = JsonTable.Of(cell);
@@ -116,18 +116,18 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         }
         catch (OutOfMemoryException)
         {
-            // Removal must work without memory, so keep the larger block.
+            // Removing JSON values must succeed when memory is exhausted, so keep the table's larger block.
         }
     }
 
-    /// <summary>Frees what a cell refers to, and makes it vacant.</summary>
+    /// <summary>Frees the JSON value in a table cell, and marks the cell as vacant.</summary>
     public void Free(byte* cell)
     {
         var unlimited = int.MaxValue;
         FreeSome(cell, ref unlimited);
     }
 
-    /// <summary>Like <see cref="Free"/>, within a budget of one per row. After false, the value may only be passed to this method again.</summary>
+    /// <summary>Frees part of a cell's JSON value, charging the budget one unit per table row. After a false result, the value may only be passed to this method again.</summary>
     public bool FreeSome(byte* cell, ref int budget)
     {
         if (JsonTag.IsTable(cell))
@@ -155,7 +155,7 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         return true;
     }
 
-    /// <summary>Fills an unused cell with a copy of another document's cell.</summary>
+    /// <summary>Copies a JSON value from a cell of another document into an unused cell.</summary>
     public void Copy(byte* cell, byte* source)
     {
         if (!JsonTag.IsTable(source))
@@ -211,7 +211,7 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         return table;
     }
 
-    /// <summary>Room for a packed value in an unused cell, or in a box for it.</summary>
+    /// <summary>Reserves room for a packed JSON value: in the unused cell itself if it fits, otherwise in a separate block (a box).</summary>
     private byte* Reserve(byte* cell, int size) => size <= JsonTag.CellSize ? cell : Allocate(cell, JsonTag.Box, size);
 
     private byte* Allocate(byte* cell, byte tag, long size)

@@ -8,7 +8,7 @@ internal sealed unsafe class JsonBuilder
     private readonly ScratchBuffer _bytes = new();
     private readonly ScratchBuffer _names = new();
 
-    /// <summary>Bytes of the value in progress.</summary>
+    /// <summary>The length in bytes of the JSON value being built.</summary>
     public int Length => _bytes.Length;
 
     public void Reset()
@@ -17,10 +17,10 @@ internal sealed unsafe class JsonBuilder
         _names.Reset();
     }
 
-    /// <summary>Ends the value in progress.</summary>
+    /// <summary>Completes and returns the JSON value being built.</summary>
     public JsonValue Finish() => new(_bytes.Seal());
 
-    /// <summary>Drops the value in progress.</summary>
+    /// <summary>Discards the JSON value being built.</summary>
     public void Abandon() => _bytes.Length = 0;
 
     public void Null() => *_bytes.Take(1) = JsonTag.Null;
@@ -85,14 +85,14 @@ internal sealed unsafe class JsonBuilder
         text.CopyTo(new Span<byte>(JsonTag.WriteStringHead(head, text.Length), text.Length));
     }
 
-    /// <summary>Begins a string whose length is not known yet, or a container. The result goes to the call that ends it.</summary>
+    /// <summary>Begins a JSON array, an object, or a string of unknown length. Pass the returned offset to the call that ends it.</summary>
     public int Begin()
     {
         _bytes.Take(JsonTag.NarrowHeadSize);
         return _bytes.Length;
     }
 
-    /// <summary>Adds to a string that was begun.</summary>
+    /// <summary>Appends bytes to the JSON string being built.</summary>
     public void Append(ReadOnlySpan<byte> text) => _bytes.Append(text);
 
     public void EndString(int start) => JsonTag.WriteStringHead(ResizeHead(start, JsonTag.StringHeadSize(Length - start), out var length), length);
@@ -191,6 +191,6 @@ internal sealed unsafe class JsonBuilder
 
     private int Behind(int value) => value + JsonTag.SizeOf(_bytes.Start + value);
 
-    /// <summary>Offsets in the value in progress; 0 in an empty slot.</summary>
+    /// <summary>A hash slot for detecting duplicate member names: the offsets of a name's first occurrence and of its last value; 0 in an empty slot.</summary>
     private readonly record struct NameSlot(int FirstName, int LastValue);
 }

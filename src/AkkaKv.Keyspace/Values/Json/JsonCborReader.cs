@@ -7,11 +7,11 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <remarks>System.Formats.Cbor stops at 64 levels unless a switch of the whole process is set, which an embedded node must not do.</remarks>
 internal static class JsonCborReader
 {
-    // The low five bits of an item's first byte: a small number itself, or the size of the number that follows.
+    // The low five bits of a CBOR item's first byte are a number if below this value; otherwise they give the size of the number that follows.
     private const int FirstSized = 24;
     private const int LastSized = 27;
 
-    // First bytes of the major type 7.
+    // The first bytes of CBOR's major type 7: simple values and floats.
     private const byte False = 0xF4;
     private const byte True = 0xF5;
     private const byte Null = 0xF6;
@@ -45,11 +45,11 @@ internal static class JsonCborReader
         Float32 = 85,
         Float64 = 86,
 
-        /// <summary>Redis's own tag: the RFC has none.</summary>
+        /// <summary>Redis's own CBOR tag for bfloat16 arrays, for which RFC 8746 has none.</summary>
         BFloat16 = 0x10000,
     }
 
-    /// <summary>Reads one value, which must span the whole input. Returns null or an error message.</summary>
+    /// <summary>Reads one CBOR value, which must span the whole input. Returns null or an error message.</summary>
     public static string? Read(ReadOnlySpan<byte> cbor, JsonBuilder builder)
     {
         try
@@ -129,7 +129,7 @@ internal static class JsonCborReader
 
     private static MajorType TypeOf(byte first) => (MajorType)(first >> 5);
 
-    /// <summary>Returns an item's first byte, with the number that is its value, length or tag.</summary>
+    /// <summary>Returns a CBOR item's first byte, and the number that is the item's value, length or tag.</summary>
     private static byte ReadHead(ref ReadOnlySpan<byte> cbor, out ulong number)
     {
         var first = Take(ref cbor, 1)[0];
@@ -220,7 +220,7 @@ internal static class JsonCborReader
 
     private static void WriteFloat(double value, JsonBuilder builder)
     {
-        // Redis loads these as null, too.
+        // Infinite and NaN floats are loaded as null, as in Redis.
         if (double.IsFinite(value))
         {
             builder.Float(value);
@@ -231,7 +231,7 @@ internal static class JsonCborReader
         }
     }
 
-    /// <summary>Stops early. A packed value is never twice as long as its text size, so this refuses none that is within the limit.</summary>
+    /// <summary>Aborts loading an oversized document early. A packed value is never twice as long as its text size, so no document within the limit is refused.</summary>
     private static void ThrowIfTooLarge(JsonBuilder builder)
     {
         if (builder.Length > 2 * JsonLimits.TextSizeMax)

@@ -14,19 +14,19 @@ public readonly unsafe struct JsonChild
         Value = new JsonValue(value);
     }
 
-    /// <summary>One step of a location for <see cref="JsonEditor"/>. An element's is its index. Those of members ascend, but may have gaps.</summary>
+    /// <summary>The child's position in its parent, one step of a location for <see cref="JsonEditor"/>. For an array element it is the index. Positions of object members ascend, but may have gaps.</summary>
     public int Position { get; }
 
-    /// <summary>A member's name; empty for an element.</summary>
+    /// <summary>The name of a JSON object member; empty for an array element.</summary>
     public ReadOnlySpan<byte> Name => _name == null ? default : NameValue.Text;
 
-    /// <summary>The value.</summary>
+    /// <summary>The value of the JSON array element or object member.</summary>
     public JsonValue Value { get; }
 
     internal JsonValue NameValue => new(_name);
 }
 
-/// <summary>Enumerates the children of a value.</summary>
+/// <summary>Enumerates the elements of a JSON array or the members of a JSON object.</summary>
 public unsafe struct JsonChildren
 {
     private readonly byte* _end;
@@ -59,7 +59,7 @@ public unsafe struct JsonChildren
     /// <summary>The child that <see cref="MoveNext"/> has reached.</summary>
     public readonly JsonChild Current => new(_position, _name, _value);
 
-    /// <summary>Goes to the next child; false if there is none.</summary>
+    /// <summary>Advances to the next array element or object member; false at the end.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool MoveNext()
     {

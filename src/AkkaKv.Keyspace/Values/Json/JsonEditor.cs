@@ -16,7 +16,7 @@ public readonly unsafe struct JsonEditor
         _location = place;
     }
 
-    /// <summary>The top value.</summary>
+    /// <summary>The root value of the JSON document.</summary>
     public JsonValue Root => new(_location.Address);
 
     private bool IsStructured => _location.Block.IsStructured;
@@ -35,10 +35,10 @@ public readonly unsafe struct JsonEditor
         return PackedTextSizeMax + textSize <= JsonLimits.TextSizeMax || Root.TextSize + textSize <= JsonLimits.TextSizeMax;
     }
 
-    /// <summary>The value at a location.</summary>
+    /// <summary>Gets the JSON value at a location in the document.</summary>
     public JsonValue At(ReadOnlySpan<int> location) => new(JsonTarget.Find(_location.Block, location).Value);
 
-    /// <summary>Replaces the value at a location; the whole document if that is empty.</summary>
+    /// <summary>Replaces the JSON value at a location. An empty location replaces the whole document.</summary>
     public void Replace(ReadOnlySpan<int> location, JsonValue value)
     {
         _location.BeginChange();
@@ -70,7 +70,7 @@ public readonly unsafe struct JsonEditor
         CountText(textGrowth);
     }
 
-    /// <summary>Adds a member at the end of an object, which has none of that name.</summary>
+    /// <summary>Appends a member to a JSON object, which must not have a member of that name.</summary>
     public void AddMember(ReadOnlySpan<int> location, ReadOnlySpan<byte> name, JsonValue value)
     {
         Debug.Assert(!At(location).TryGetMember(name, out _, out _));
@@ -144,7 +144,7 @@ public readonly unsafe struct JsonEditor
         }
     }
 
-    /// <summary>Removes elements or members, whose positions ascend strictly.</summary>
+    /// <summary>Removes the array elements or object members at the given positions, which must ascend strictly.</summary>
     public void RemoveChildren(ReadOnlySpan<int> location, ReadOnlySpan<int> positions)
     {
         _location.BeginChange();
@@ -168,7 +168,7 @@ public readonly unsafe struct JsonEditor
         }
     }
 
-    /// <summary>Appends valid UTF-8 to a string.</summary>
+    /// <summary>Appends valid UTF-8 to a JSON string in the document.</summary>
     public void AppendText(ReadOnlySpan<int> location, ReadOnlySpan<byte> text)
     {
         _location.BeginChange();
@@ -180,7 +180,7 @@ public readonly unsafe struct JsonEditor
         var headSize = JsonTag.StringHeadSize(length);
         var growth = headSize - oldHeadSize + text.Length;
 
-        // A string that has a cell to itself may have any length.
+        // A JSON string in a table cell of its own may have any length; inside a packed container it must fit the container's limit.
         while ((target.Cell == null || !target.Steps.IsEmpty) && !Fits(target, growth))
         {
             target = Unpack(target, location);
@@ -219,7 +219,7 @@ public readonly unsafe struct JsonEditor
         return target;
     }
 
-    /// <summary>Gives a target's outer value its own cell, or converts it to a table if it has one. Returns the updated target.</summary>
+    /// <summary>Makes room around an edit's target: gives the enclosing packed JSON value its own cell, or converts it to a table if it already has one. Returns the updated target.</summary>
     private JsonTarget Unpack(scoped in JsonTarget target, ReadOnlySpan<int> location)
     {
         if (target.Cell == null)
@@ -298,7 +298,7 @@ public readonly unsafe struct JsonEditor
         }
         catch (OutOfMemoryException)
         {
-            // The bytes have moved already, so the edit must finish in the block that it has.
+            // Out of memory, but the document's bytes have already moved, so the edit must finish in the existing block.
             if (target.Cell == null)
             {
                 _location.Block.SetValueLength(size);

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// </summary>
 internal static class JsonFloatText
 {
-    /// <summary>Bytes that a target must have.</summary>
+    /// <summary>The buffer size in bytes that formatting a JSON float needs.</summary>
     public const int Room = 32;
 
     private const int PlainDigitsMax = 16;
@@ -45,10 +45,10 @@ internal static class JsonFloatText
         return Write(digits < 0, text[..length], length - scale, target);
     }
 
-    /// <param name="isNegative">Whether a minus comes first.</param>
-    /// <param name="digits">The digits, possibly with zeros at either end.</param>
-    /// <param name="point">How many of them stand before the decimal point; may lie outside of them.</param>
-    /// <param name="target">Where the text goes.</param>
+    /// <param name="isNegative">Whether the number gets a minus sign.</param>
+    /// <param name="digits">The number's decimal digits, possibly with zeros at either end.</param>
+    /// <param name="point">How many digits precede the decimal point; may be negative or exceed the digit count.</param>
+    /// <param name="target">The buffer that receives the formatted number.</param>
     private static int Write(bool isNegative, ReadOnlySpan<byte> digits, int point, Span<byte> target)
     {
         var significant = digits.TrimStart((byte)'0');

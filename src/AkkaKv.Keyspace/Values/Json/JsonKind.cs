@@ -3,27 +3,27 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>The kinds of JSON values. A number keeps the kind that it was written in, so <c>1</c> and <c>1.0</c> stay different.</summary>
 public enum JsonKind : byte
 {
-    /// <summary><c>null</c>.</summary>
+    /// <summary>The JSON value <c>null</c>.</summary>
     Null,
 
-    /// <summary><c>true</c> or <c>false</c>.</summary>
+    /// <summary>The JSON value <c>true</c> or <c>false</c>.</summary>
     Boolean,
 
-    /// <summary>A signed 64-bit integer.</summary>
+    /// <summary>A JSON number stored as a signed 64-bit integer.</summary>
     Integer,
 
     /// <summary>An integer above the signed range that fits 64 bits.</summary>
     Unsigned,
 
-    /// <summary>A finite double.</summary>
+    /// <summary>A JSON number stored as a finite double.</summary>
     Float,
 
-    /// <summary>Valid UTF-8.</summary>
+    /// <summary>A JSON string of valid UTF-8.</summary>
     String,
 
-    /// <summary>A sequence of values.</summary>
+    /// <summary>A JSON array.</summary>
     Array,
 
-    /// <summary>Values with distinct names, in the order in which they were added.</summary>
+    /// <summary>A JSON object: members with distinct names, in insertion order.</summary>
     Object,
 }

@@ -3,7 +3,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>The limits of a document. They depend only on its content, so a master and its replicas refuse the same writes.</summary>
 public static class JsonLimits
 {
-    /// <summary>Levels of arrays and objects, as in Redis.</summary>
+    /// <summary>The maximum nesting depth of JSON arrays and objects, as in Redis.</summary>
     public const int DepthMax = 128;
 
     /// <summary>The largest <see cref="JsonValue.TextSize"/>. A document is saved and moved as one string, which has at most 512 MB.</summary>

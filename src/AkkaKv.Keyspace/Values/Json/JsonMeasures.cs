@@ -53,7 +53,7 @@ internal static unsafe class JsonMeasures
     /// <summary>A child's contribution to the text size of its parent.</summary>
     public static long TextSizeOfChild(JsonChild child, bool isMember) => TextSizeOf(child.Value) + 1 + (isMember ? TextSizeOfName(child.Name) : 0);
 
-    /// <summary>A name with its quotes and its colon.</summary>
+    /// <summary>The text size of a JSON member name, including its quotes and colon.</summary>
     public static long TextSizeOfName(ReadOnlySpan<byte> name) => JsonEscapes.EscapedLength(name) + 3;
 
     public static long MemoryOf(JsonValue value) => JsonTag.IsTable(value.Address) ? BlocksOf(value.Address) : value.Packed.Length;

@@ -104,7 +104,7 @@ internal static class JsonNumberReader
         return true;
     }
 
-    /// <summary>Returns how many digits there were. <paramref name="digits"/> overflows if they are many.</summary>
+    /// <summary>Reads a run of decimal digits and returns its length. The value in <paramref name="digits"/> overflows for a long run.</summary>
     private static int ReadDigits(ReadOnlySpan<byte> text, ref int at, ref long digits)
     {
         var start = at;

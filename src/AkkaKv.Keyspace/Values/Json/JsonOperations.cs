@@ -13,7 +13,7 @@ internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", Te
     private const int TextVersion = 3;
     private const int CborVersion = 4;
 
-    // Files are loaded and saved on several threads.
+    // One JSON parser per thread, because files are loaded and saved on several threads.
     [ThreadStatic]
     private static JsonParser? _parser;
 
@@ -35,7 +35,7 @@ internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", Te
 
         var content = fields.TakeString();
 
-        // An early release named a search index here, which no later one uses.
+        // An early RedisJSON release saved a search index name after the document. No later release uses that name.
         if (fields.Version == TextAndIndexVersion && fields.TakeNumber() > 0)
         {
             fields.TakeString();

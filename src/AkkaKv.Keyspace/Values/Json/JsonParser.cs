@@ -2,22 +2,19 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>
-/// Makes values that belong to no document yet, without allocating. They stay valid until <see cref="Reset"/>, as long as the parser is referenced.
-/// Reset it after each command: until then it holds the memory of large values.
-/// </summary>
+/// <summary>Parses and creates JSON values that belong to no document yet, without allocating. The values stay valid until <see cref="Reset"/>, as long as the parser is referenced. Reset the parser after each command: until then it holds the memory of large values.</summary>
 public sealed class JsonParser
 {
     private readonly JsonBuilder _builder = new();
 
-    /// <summary>Invalidates all values, and frees the memory of large ones.</summary>
+    /// <summary>Invalidates all JSON values that the parser has created, and frees the memory of large ones.</summary>
     public void Reset() => _builder.Reset();
 
     /// <summary>Parses one JSON text (RFC 8259) within <see cref="JsonLimits"/>.</summary>
-    /// <param name="text">The text, in UTF-8.</param>
-    /// <param name="value">The value.</param>
+    /// <param name="text">The JSON text to parse, in UTF-8.</param>
+    /// <param name="value">The parsed JSON value.</param>
     /// <param name="error">What is wrong and where, in Redis's words: <c>expected value at line 1 column 1</c>.</param>
-    /// <param name="precision">What arrays of numbers are rounded to.</param>
+    /// <param name="precision">The float precision to which arrays of numbers are rounded.</param>
     public bool TryParse(
         ReadOnlySpan<byte> text, out JsonValue value, [NotNullWhen(false)] out string? error, FloatPrecision precision = FloatPrecision.AsWritten)
     {
@@ -26,49 +23,49 @@ public sealed class JsonParser
         return Finish(out value, ref error);
     }
 
-    /// <summary><c>null</c>.</summary>
+    /// <summary>Creates the JSON value <c>null</c>.</summary>
     public JsonValue Null()
     {
         Begin().Null();
         return _builder.Finish();
     }
 
-    /// <summary><c>true</c> or <c>false</c>.</summary>
+    /// <summary>Creates the JSON value <c>true</c> or <c>false</c>.</summary>
     public JsonValue Boolean(bool value)
     {
         Begin().Boolean(value);
         return _builder.Finish();
     }
 
-    /// <summary>An integer.</summary>
+    /// <summary>Creates a JSON integer.</summary>
     public JsonValue Integer(long value)
     {
         Begin().Integer(value);
         return _builder.Finish();
     }
 
-    /// <summary>A float, which must be finite.</summary>
+    /// <summary>Creates a JSON float, which must be finite.</summary>
     public JsonValue Float(double value)
     {
         Begin().Float(value);
         return _builder.Finish();
     }
 
-    /// <summary>A string of valid UTF-8.</summary>
+    /// <summary>Creates a JSON string from valid UTF-8.</summary>
     public JsonValue String(ReadOnlySpan<byte> text)
     {
         Begin().String(text);
         return _builder.Finish();
     }
 
-    /// <summary><c>[]</c>.</summary>
+    /// <summary>Creates an empty JSON array.</summary>
     public JsonValue EmptyArray()
     {
         _builder.EndArray(Begin().Begin());
         return _builder.Finish();
     }
 
-    /// <summary><c>{}</c>.</summary>
+    /// <summary>Creates an empty JSON object.</summary>
     public JsonValue EmptyObject()
     {
         _builder.EndObject(Begin().Begin(), members: 0);

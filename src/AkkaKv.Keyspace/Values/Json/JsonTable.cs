@@ -15,45 +15,45 @@ internal unsafe struct JsonTable
     public static readonly KeyHasher NameHasher = new(
         ((ulong)(uint)"json".GetHashCode(StringComparison.Ordinal) << 32) | (uint)"name".GetHashCode(StringComparison.Ordinal));
 
-    /// <summary>Elements or members.</summary>
+    /// <summary>The number of elements of the JSON array, or of members of the JSON object.</summary>
     public int Count;
 
-    /// <summary>Rows in use, vacant ones included.</summary>
+    /// <summary>The number of table rows in use, including those left vacant by removed members.</summary>
     public int Rows;
 
-    /// <summary>Rows that fit.</summary>
+    /// <summary>The number of rows that fit into the JSON table's block.</summary>
     public int Capacity;
 
     /// <summary>Unused rows in front of the first, so that removing the first element of an array moves nothing.</summary>
     public int Skipped;
 
-    /// <summary>Slots of the index, a power of two; 0 in an array.</summary>
+    /// <summary>The number of slots in a JSON object's hash index, a power of two; 0 for an array.</summary>
     public int IndexSlots;
 
     public readonly bool HasNames => IndexSlots != 0;
 
     public readonly int RowSize => HasNames ? 2 * JsonTag.CellSize : JsonTag.CellSize;
 
-    /// <summary>Bytes of the whole block.</summary>
+    /// <summary>The size in bytes of the JSON table's whole block.</summary>
     public readonly long Size => IndexOffset + ((long)IndexSlots * sizeof(int));
 
     private readonly long IndexOffset => (sizeof(JsonTable) + ((long)Capacity * RowSize) + sizeof(int) - 1) & -sizeof(int);
 
-    /// <summary>The header of an empty table.</summary>
+    /// <summary>Creates the header of an empty table for a JSON array or object.</summary>
     public static JsonTable Empty(bool hasNames, int capacity) =>
         new() { Capacity = capacity, IndexSlots = hasNames ? (int)BitOperations.RoundUpToPowerOf2((uint)(capacity + (capacity / 3) + 1)) : 0 };
 
-    /// <summary>The table that a cell refers to.</summary>
+    /// <summary>The table of the large JSON array or object that a cell refers to.</summary>
     public static JsonTable* Of(byte* cell) => (JsonTable*)JsonTag.BlockOf(cell);
 
-    /// <summary>The first cell of a row.</summary>
+    /// <summary>The address of a JSON table row's first cell.</summary>
     public static byte* Row(JsonTable* table, int position) => (byte*)(table + 1) + ((long)(table->Skipped + position) * table->RowSize);
 
     public static byte* ValueCell(JsonTable* table, int position) => Row(table, position + 1) - JsonTag.CellSize;
 
     public static Span<int> Index(JsonTable* table) => new((byte*)table + table->IndexOffset, table->IndexSlots);
 
-    /// <summary>The row of a member; -1 if there is none.</summary>
+    /// <summary>Finds the table row of a JSON object member by name; -1 if there is none.</summary>
     public static int Find(JsonTable* table, ReadOnlySpan<byte> name)
     {
         var index = Index(table);

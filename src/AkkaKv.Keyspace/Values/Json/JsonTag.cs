@@ -11,16 +11,16 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// </remarks>
 internal static unsafe class JsonTag
 {
-    /// <summary>Bytes of the largest stored container that is packed.</summary>
+    /// <summary>The largest JSON array or object that is stored packed, in bytes.</summary>
     public const int PackedMax = 4096;
 
     /// <summary>Bytes of a cell: a tag and a 64-bit number or address.</summary>
     public const int CellSize = 9;
 
-    /// <summary>The tags up to this one are the length of a string.</summary>
+    /// <summary>A tag byte up to this value marks a short JSON string and is its length.</summary>
     public const byte ShortStringMax = 0x7F;
 
-    /// <summary>The tags from this one on are the integers 0 to <see cref="SmallIntegerMax"/>.</summary>
+    /// <summary>Tag bytes from this value on encode the JSON integers 0 to <see cref="SmallIntegerMax"/>.</summary>
     public const byte SmallInteger = 0x80;
     public const int SmallIntegerMax = 63;
 
@@ -28,7 +28,7 @@ internal static unsafe class JsonTag
     public const byte False = 0xC1;
     public const byte True = 0xC2;
 
-    /// <summary>The name and value of a member that was removed from a table.</summary>
+    /// <summary>The tag in the name and value cells of a member that was removed from a JSON table.</summary>
     public const byte Vacant = 0xC3;
     public const byte Int16 = 0xC4;
     public const byte Int32 = 0xC5;
@@ -37,19 +37,16 @@ internal static unsafe class JsonTag
     public const byte Float32 = 0xC8;
     public const byte Float64 = 0xC9;
 
-    // These three tags occur only in cells.
+    // The tags for boxes and tables occur only in cells, never inside packed JSON values.
     public const byte Box = 0xCA;
     public const byte ArrayTable = 0xCB;
     public const byte ObjectTable = 0xCC;
 
-    /// <summary>
-    /// Plus a scale of 0 to <see cref="DecimalScaleMax"/>: a 32-bit integer divided by that power of ten. Prices and coordinates would take more room as
-    /// doubles than as text.
-    /// </summary>
+    /// <summary>The tag of a JSON decimal, to which a scale of 0 to <see cref="DecimalScaleMax"/> is added. The value is a 32-bit integer divided by that power of ten. Prices and coordinates would take more room as doubles than as text.</summary>
     public const byte Decimal = 0xD0;
     public const int DecimalScaleMax = 15;
 
-    // The length of the content follows in 16 bits, or with the flag Wide in 32.
+    // After the tag of a JSON string, array or object, the content length follows in 16 bits, or with the flag Wide in 32.
     public const byte String = 0xE0;
     public const byte Array = 0xE1;
     public const byte Object = 0xE2;
@@ -63,7 +60,7 @@ internal static unsafe class JsonTag
     // Value sizes by tag, starting at Null.
     private static ReadOnlySpan<byte> FixedSizes => [1, 1, 1, 1, 3, 5, 9, 9, 5, 9, 9, 9, 9, 0, 0, 0, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5];
 
-    /// <summary>Bytes of a value with its tag.</summary>
+    /// <summary>The size in bytes of a binary JSON value, including its tag.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SizeOf(byte* value)
     {
@@ -81,11 +78,11 @@ internal static unsafe class JsonTag
         return (tag & Wide) == 0 ? NarrowHeadSize + Read<ushort>(value) : WideHeadSize + Read<int>(value);
     }
 
-    /// <summary>Bytes in front of the content of a string or a packed container.</summary>
+    /// <summary>The header size in bytes of a JSON string or a packed array or object.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int HeadSizeOf(byte* value) => *value <= ShortStringMax ? 1 : (*value & Wide) == 0 ? NarrowHeadSize : WideHeadSize;
 
-    /// <summary>Bytes in front of a string of this length.</summary>
+    /// <summary>The header size in bytes of a JSON string of this length.</summary>
     public static int StringHeadSize(int length) => length <= ShortStringMax ? 1 : length <= ushort.MaxValue ? NarrowHeadSize : WideHeadSize;
 
     /// <summary>Writes the header of a string and returns where its content goes.</summary>
@@ -107,7 +104,7 @@ internal static unsafe class JsonTag
         return target + HeadSizeOf(target);
     }
 
-    /// <summary>The content of a string.</summary>
+    /// <summary>The UTF-8 content of a binary JSON string.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ReadOnlySpan<byte> TextOf(byte* value) =>
         *value <= ShortStringMax
@@ -118,25 +115,25 @@ internal static unsafe class JsonTag
 
     public static bool IsPackedContainer(byte* value) => (*value & ~Wide) is Array or Object;
 
-    /// <summary>The value of a cell: the content of its box if it has one.</summary>
+    /// <summary>The address of a cell's JSON value: the separate block (box) if the cell has one, otherwise the cell itself.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static byte* Unbox(byte* cell) => *cell == Box ? BlockOf(cell) : cell;
 
-    /// <summary>The box or table that a cell refers to.</summary>
+    /// <summary>The address of the separate block (a box or a table) that a JSON cell refers to.</summary>
     public static byte* BlockOf(byte* cell) => (byte*)(Read<ulong>(cell) & ((1UL << AddressBits) - 1));
 
     /// <summary>The size class of <see cref="BlockOf"/>, which is kept in the bits that no address uses.</summary>
     public static byte SizeClassOf(byte* cell) => (byte)(Read<ulong>(cell) >> AddressBits);
 
-    /// <summary>Makes a cell refer to a box or a table.</summary>
+    /// <summary>Points a JSON cell at a separate block: a box or a table.</summary>
     public static void Refer(byte* cell, byte tag, byte* block, byte sizeClass) => Write(cell, tag, (ulong)block | ((ulong)sizeClass << AddressBits));
 
-    /// <summary>The number after a tag.</summary>
+    /// <summary>Reads the number that follows a JSON value's tag byte.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static T Read<T>(byte* value)
         where T : unmanaged => Unsafe.ReadUnaligned<T>(value + 1);
 
-    /// <summary>Writes a tag and a number.</summary>
+    /// <summary>Writes a JSON value's tag byte and the number after it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Write<T>(byte* target, int tag, T number)
         where T : unmanaged

@@ -5,19 +5,19 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>The location of a value in a document, with the enclosing data that must be adjusted when its size changes.</summary>
 internal unsafe ref struct JsonTarget
 {
-    /// <summary>The last cell on the way to the value; null in a document that is packed as a whole.</summary>
+    /// <summary>The last table cell on the path to the target JSON value; null in a document that is packed as a whole.</summary>
     public byte* Cell;
 
     /// <summary>The value of <see cref="Cell"/>, or the packed document. It is <see cref="Value"/> or a packed container around it.</summary>
     public byte* Outer;
 
-    /// <summary>The value.</summary>
+    /// <summary>The address of the JSON value that the edit targets.</summary>
     public byte* Value;
 
     /// <summary>The positions that lead from <see cref="Outer"/> to <see cref="Value"/>.</summary>
     public ReadOnlySpan<int> Steps;
 
-    /// <summary>Follows a location, which must exist.</summary>
+    /// <summary>Resolves a location, which must exist, to its value in a JSON document.</summary>
     public static JsonTarget Find(EntryBlock entry, ReadOnlySpan<int> location)
     {
         var cell = entry.ValueAddress;
@@ -63,7 +63,7 @@ internal unsafe ref struct JsonTarget
     /// <summary>
     /// Adds to the length of each packed container around the value, and returns the value. The bytes in front of the value must be in place.
     /// </summary>
-    /// <param name="outer">Where <see cref="Outer"/> is now.</param>
+    /// <param name="outer">The current address of the enclosing packed value, <see cref="Outer"/>.</param>
     /// <param name="growth">Bytes that the value has gained.</param>
     public readonly byte* AdjustContainers(byte* outer, int growth)
     {
@@ -77,7 +77,7 @@ internal unsafe ref struct JsonTarget
         return container;
     }
 
-    /// <summary>Adds to the length of one packed container.</summary>
+    /// <summary>Increases the stored length of one packed JSON array or object.</summary>
     public static void Grow(byte* container, int growth)
     {
         Debug.Assert(*container is JsonTag.Array or JsonTag.Object);

@@ -152,7 +152,7 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
         return true;
     }
 
-    /// <summary>Passes the comma after a child, or stops at the closing bracket.</summary>
+    /// <summary>Skips the comma after a JSON element or member, or stops at the closing bracket.</summary>
     private bool ReadSeparator(char closing, string ended, string unexpected)
     {
         var next = Peek();
@@ -281,11 +281,11 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
         var digits = _text.Slice(_at + 1, Digits);
         _at += Digits;
 
-        // The number parser would pass over zero bytes at the end.
+        // A trailing zero byte is rejected here, because .NET's number parser would ignore it.
         return (digits[^1] != 0 && int.TryParse(digits, NumberStyles.AllowHexSpecifier, null, out code)) || Fail(InvalidEscape);
     }
 
-    /// <summary>Passes white space, and returns the next byte.</summary>
+    /// <summary>Skips white space, and returns the next byte of the JSON text.</summary>
     private int Peek()
     {
         for (; (uint)_at < (uint)_text.Length; _at++)

@@ -11,14 +11,14 @@ public readonly unsafe struct JsonValue
 {
     private readonly byte* _at;
 
-    /// <param name="cell">A packed value or a cell.</param>
+    /// <param name="cell">The address of a packed JSON value or of a table cell.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal JsonValue(byte* cell)
     {
         _at = JsonTag.Unbox(cell);
     }
 
-    /// <summary>Whether there is a value.</summary>
+    /// <summary>Whether this view refers to a JSON value.</summary>
     public bool Exists => _at != null;
 
     /// <summary>The kind of value, which determines the properties that may be read.</summary>
@@ -34,10 +34,10 @@ public readonly unsafe struct JsonValue
         _ => JsonKind.Float,
     };
 
-    /// <summary>Whether it is an array or an object.</summary>
+    /// <summary>Whether the JSON value is an array or an object.</summary>
     public bool IsContainer => JsonTag.IsPackedContainer(_at) || JsonTag.IsTable(_at);
 
-    /// <summary>Whether it is a number of any kind.</summary>
+    /// <summary>Whether the JSON value is a number of any kind.</summary>
     public bool IsNumber => Kind is JsonKind.Integer or JsonKind.Unsigned or JsonKind.Float;
 
     /// <summary>The value of a <see cref="JsonKind.Boolean"/>.</summary>
@@ -55,7 +55,7 @@ public readonly unsafe struct JsonValue
     /// <summary>The value of an <see cref="JsonKind.Unsigned"/>.</summary>
     public ulong Unsigned => JsonTag.Read<ulong>(_at);
 
-    /// <summary>A number of any kind as a double.</summary>
+    /// <summary>The value of a JSON number of any kind, as a double.</summary>
     public double Float => *_at switch
     {
         JsonTag.Float64 => JsonTag.Read<double>(_at),
@@ -90,21 +90,19 @@ public readonly unsafe struct JsonValue
         }
     }
 
-    /// <summary>Levels of arrays and objects in it: 0 for a scalar. This visits the whole value.</summary>
+    /// <summary>The JSON value's nesting depth: 0 for a scalar. Computing it visits the whole value.</summary>
     public int Depth => JsonMeasures.DepthOf(this);
 
-    /// <summary>
-    /// An upper bound for the length of its compact text: each float counts as 24 bytes, and each element or member with a comma. This visits the whole value.
-    /// </summary>
+    /// <summary>An upper bound for the length of the JSON value's compact text: each float counts as 24 bytes, and each element or member with a comma. Computing it visits the whole value.</summary>
     public long TextSize => JsonMeasures.TextSizeOf(this);
 
-    /// <summary>Bytes of memory that it takes. This visits the whole value.</summary>
+    /// <summary>Bytes of memory that the JSON value takes. Computing it visits the whole value.</summary>
     public long MemoryUsage => JsonMeasures.MemoryOf(this);
 
-    /// <summary>A packed value, or the cell that refers to a table.</summary>
+    /// <summary>The address of the packed JSON value, or of the cell that refers to its table.</summary>
     internal byte* Address => _at;
 
-    /// <summary>The bytes of a packed value.</summary>
+    /// <summary>The binary form of a packed JSON value.</summary>
     internal ReadOnlySpan<byte> Packed
     {
         get
@@ -136,9 +134,9 @@ public readonly unsafe struct JsonValue
     }
 
     /// <summary>Finds a member of an object.</summary>
-    /// <param name="name">Its name, without escapes.</param>
-    /// <param name="position">See <see cref="JsonChild.Position"/>.</param>
-    /// <param name="value">Its value.</param>
+    /// <param name="name">The member's name, without escapes.</param>
+    /// <param name="position">The member's position in the object; see <see cref="JsonChild.Position"/>.</param>
+    /// <param name="value">The value of the member that was found.</param>
     public bool TryGetMember(ReadOnlySpan<byte> name, out int position, out JsonValue value)
     {
         Debug.Assert(Kind == JsonKind.Object);
@@ -170,7 +168,7 @@ public readonly unsafe struct JsonValue
         return false;
     }
 
-    /// <summary>The child of a stored container at a position that it has.</summary>
+    /// <summary>Gets the element or member at an existing position of a stored JSON array or object.</summary>
     internal JsonChild ChildAt(int position)
     {
         if (JsonTag.IsTable(_at))
@@ -183,7 +181,7 @@ public readonly unsafe struct JsonValue
         return *_at == JsonTag.Object ? new JsonChild(position, start, start + JsonTag.SizeOf(start)) : new JsonChild(position, null, start);
     }
 
-    /// <summary>The elements or members in their order; none for any other kind.</summary>
+    /// <summary>Enumerates a JSON array's elements or an object's members in order; nothing for a scalar.</summary>
     public JsonChildren GetEnumerator() => new(_at);
 
     /// <summary>Whether two values have the same content, whatever the order of their members.</summary>

@@ -5,13 +5,13 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>The white space of JSON.GET's options. <c>default</c> is the compact form.</summary>
 public readonly ref struct JsonFormat(ReadOnlySpan<byte> indent, ReadOnlySpan<byte> newLine, ReadOnlySpan<byte> space)
 {
-    /// <summary>Stands at the start of a line, once for each level.</summary>
+    /// <summary>The indentation string, written at the start of a line once per nesting level.</summary>
     public ReadOnlySpan<byte> Indent { get; } = indent;
 
-    /// <summary>Ends a line.</summary>
+    /// <summary>The string that ends a line of formatted JSON.</summary>
     public ReadOnlySpan<byte> NewLine { get; } = newLine;
 
-    /// <summary>Follows the colon of a member.</summary>
+    /// <summary>The string written after the colon of a JSON object member.</summary>
     public ReadOnlySpan<byte> Space { get; } = space;
 }
 
@@ -28,10 +28,10 @@ public sealed unsafe class JsonWriter
     private int _level;
     private bool _hasChildren;
 
-    /// <summary>The text so far, valid until the next call.</summary>
+    /// <summary>The JSON text written so far, valid until the writer's next call.</summary>
     public ReadOnlySpan<byte> Written => new(_text.Start, _text.Length);
 
-    /// <summary>Bytes that this text may have, at most <see cref="LengthMax"/>. Set it before writing; <see cref="Reset"/> lifts it.</summary>
+    /// <summary>The most bytes that the JSON text may have, at most <see cref="LengthMax"/>. Set the limit before writing; <see cref="Reset"/> lifts it.</summary>
     public int LengthLimit { get; set; } = LengthMax;
 
     /// <summary>
@@ -39,7 +39,7 @@ public sealed unsafe class JsonWriter
     /// </summary>
     public bool IsTooLong { get; private set; }
 
-    /// <summary>Begins another text, and frees the memory of a long one.</summary>
+    /// <summary>Starts a new JSON text, and frees the memory of a long previous text.</summary>
     public void Reset()
     {
         _text.Reset();
@@ -93,10 +93,10 @@ public sealed unsafe class JsonWriter
         }
     }
 
-    /// <summary>Opens an array.</summary>
+    /// <summary>Writes the opening bracket of a JSON array.</summary>
     public void BeginArray() => Open((byte)'[');
 
-    /// <summary>Opens an object.</summary>
+    /// <summary>Writes the opening brace of a JSON object.</summary>
     public void BeginObject() => Open((byte)'{');
 
     /// <summary>Writes the separator and indentation before an element.</summary>
@@ -123,13 +123,13 @@ public sealed unsafe class JsonWriter
         }
     }
 
-    /// <summary>Closes an array.</summary>
+    /// <summary>Writes the closing bracket of a JSON array.</summary>
     public void EndArray(in JsonFormat format = default) => Close((byte)']', format);
 
-    /// <summary>Closes an object.</summary>
+    /// <summary>Writes the closing brace of a JSON object.</summary>
     public void EndObject(in JsonFormat format = default) => Close((byte)'}', format);
 
-    /// <summary>Writes bytes as they are.</summary>
+    /// <summary>Appends bytes to the JSON text without escaping them.</summary>
     public void Append(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > LengthLimit - _text.Length)
