@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values;
 /// </summary>
 public static class MurmurHash
 {
-    /// <summary>MurmurHash64A.</summary>
+    /// <summary>Computes the 64-bit MurmurHash64A of the data.</summary>
     public static ulong Of64(ReadOnlySpan<byte> data, ulong seed)
     {
         const ulong multiplier = 0xc6a4a7935bd1e995;
@@ -28,7 +28,7 @@ public static class MurmurHash
         return hash ^ (hash >> shift);
     }
 
-    /// <summary>MurmurHash2 of 32 bits.</summary>
+    /// <summary>Computes the 32-bit MurmurHash2 of the data.</summary>
     public static uint Of32(ReadOnlySpan<byte> data, uint seed)
     {
         const uint multiplier = 0x5bd1e995;

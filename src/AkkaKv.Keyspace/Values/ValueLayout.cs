@@ -3,10 +3,10 @@ namespace AkkaKv.Keyspace.Values;
 /// <summary>The memory layout of a non-string value; stored in the bits where strings have their <see cref="StringForm"/>.</summary>
 internal enum ValueLayout : byte
 {
-    /// <summary>One buffer in Redis's listpack format.</summary>
+    /// <summary>The value is one buffer in Redis's listpack format.</summary>
     Packed = 0,
 
-    /// <summary>One buffer in Redis's intset format.</summary>
+    /// <summary>The value is one buffer in Redis's intset format.</summary>
     Integers = 1,
 
     /// <summary>The root of a structure of many blocks; see <see cref="Types.IStructureOperations"/>.</summary>

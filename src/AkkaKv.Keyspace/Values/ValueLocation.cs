@@ -22,16 +22,16 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     /// <summary>The key's block as it is now.</summary>
     public EntryBlock Block => slot.Entry;
 
-    /// <summary>The key's entry as it is now.</summary>
+    /// <summary>The current entry of the value's key.</summary>
     public Entry Entry => new(slot);
 
-    /// <summary>Where blocks of a structure come from.</summary>
+    /// <summary>The heap from which a structured value allocates its blocks.</summary>
     public NativeHeap Heap => contents.Heap;
 
     /// <summary>Frees large values incrementally.</summary>
     public ValueReclaimer Reclaimer => contents.Reclaimer;
 
-    /// <summary>The hash function of tables.</summary>
+    /// <summary>The hash function for the tables of large values.</summary>
     public KeyHasher Hasher => contents.Hasher;
 
     /// <summary>The limits of compact encodings.</summary>
@@ -92,8 +92,8 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     /// Gives the value another layout and content. The old bytes are freed, but nothing that a root among them points to: that is the caller's to hand over or
     /// free.
     /// </summary>
-    /// <param name="layout">The new layout.</param>
-    /// <param name="content">The new bytes; not of this value.</param>
+    /// <param name="layout">The value's new memory layout.</param>
+    /// <param name="content">The value's new bytes, which must not point into the old value.</param>
     public void Convert(ValueLayout layout, ReadOnlySpan<byte> content)
     {
         var entry = Block;

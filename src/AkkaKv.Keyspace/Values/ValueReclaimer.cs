@@ -9,7 +9,7 @@ namespace AkkaKv.Keyspace.Values;
 /// </summary>
 internal sealed unsafe class ValueReclaimer(NativeHeap heap)
 {
-    // This many elements are freed at once; Redis frees that many in the foreground as well (LAZYFREE_THRESHOLD in lazyfree.c).
+    // A value of up to this many elements is freed at once; Redis frees that many in the foreground as well (LAZYFREE_THRESHOLD in lazyfree.c).
     private const int AtOnce = 64;
 
     private readonly Queue<nint> _waiting = new();

@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Vectors;
 /// <summary>The type of the components and the distance of a search index's vectors. A cosine distance is the product of normalized vectors.</summary>
 internal enum FloatKernel : byte
 {
-    /// <summary>The vectors belong to a vector set.</summary>
+    /// <summary>No float kernel is used, because the vectors belong to a vector set and not to a search index.</summary>
     None,
     Product16,
     Product32,
@@ -17,10 +17,7 @@ internal enum FloatKernel : byte
     Squares64,
 }
 
-/// <summary>
-/// 1 minus the inner product, or the sum of squared differences. Sums have 64 bits for components of 64 bits and 32 bits otherwise, as in Redis.
-/// Their order is fixed, so that every processor gives the same bits.
-/// </summary>
+/// <summary>Computes the distances of a search index's vectors: 1 minus the inner product, or the sum of squared differences. Sums have 64 bits for components of 64 bits and 32 bits otherwise, as in Redis. Their order is fixed, so that every processor gives the same bits.</summary>
 internal static unsafe class FloatDistances
 {
     private interface IComponents<T>
@@ -51,7 +48,7 @@ internal static unsafe class FloatDistances
         return double.IsFinite(distance) ? distance : double.PositiveInfinity;
     }
 
-    // A separate method, because the compiler's inlining budget per method is limited.
+    // The distances for other component widths are in a separate method, because the compiler's inlining budget per method is limited.
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private static double OfOtherWidth(VectorFormat format, byte* left, byte* right) => format.Kernel switch
     {
@@ -74,7 +71,7 @@ internal static unsafe class FloatDistances
         nint lanes = Vector256<T>.Count;
         if (length >= lanes)
         {
-            // Four sums, because each addition waits for the one before it.
+            // Use four independent sums, because each addition to one sum waits for the previous addition.
             Vector256<T> first = default, second = default, third = default, fourth = default;
             for (; index + (4 * lanes) <= length; index += 4 * lanes)
             {
@@ -135,7 +132,7 @@ internal static unsafe class FloatDistances
 
         public static float At(byte* vector, nint index) => (float)((Half*)vector)[index];
 
-        /// <summary>.NET has no instruction for this. No step yields a subnormal float, for which some processors need a hundred cycles.</summary>
+        /// <summary>Converts half-precision components to floats, for which .NET has no vector instruction. No step yields a subnormal float, for which some processors need a hundred cycles.</summary>
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public static Vector256<float> From(byte* vector, nint index)
         {

@@ -24,7 +24,7 @@ internal sealed class CandidateHeap
 
     public long Least => _items[0];
 
-    /// <summary>The numbers in no order.</summary>
+    /// <summary>The heap's search candidates, in unspecified order.</summary>
     public Span<long> Items => _items.AsSpan(0, Count);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -11,7 +11,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     // Each layer has an eighth of the nodes of the one below.
     private const int BitsPerLevel = 3;
 
-    /// <summary>The level for a node whose owner has this hash.</summary>
+    /// <summary>Derives a new graph node's level from the hash of the element or document that the node represents.</summary>
     public static int LevelOf(ulong hash) => Math.Min(BitOperations.TrailingZeroCount(hash) / BitsPerLevel, GraphRoot.LevelMax);
 
     /// <summary>
@@ -73,9 +73,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         }
     }
 
-    /// <summary>
-    /// Makes a node from <see cref="Allocate"/> part of the graph, and links it to some of the <paramref name="ef"/> nearest (the paper's algorithm 1).
-    /// </summary>
+    /// <summary>Adds a node from <see cref="Allocate"/> to the graph, and links it to some of the <paramref name="ef"/> nearest nodes (algorithm 1 of the HNSW paper).</summary>
     public void Insert(GraphNode* node, int ef)
     {
         var search = GraphSearch.Current;
@@ -165,7 +163,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         return true;
     }
 
-    /// <summary>The next entry: a neighbour in the highest layer in which the old one has any.</summary>
+    /// <summary>Chooses the graph's next entry point: a neighbour of the old one, in the highest layer where that has any.</summary>
     private GraphNode* SuccessorOf(GraphNode* entry)
     {
         for (int layer = entry->Level; layer >= 0; layer--)

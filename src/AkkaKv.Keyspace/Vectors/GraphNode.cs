@@ -18,10 +18,10 @@ internal unsafe struct GraphNode
     /// <summary>Bytes from the header to the links of layer 0.</summary>
     public int LinksOffset;
 
-    /// <summary>How many links fit layer 0.</summary>
+    /// <summary>How many links the graph node can have in layer 0.</summary>
     public ushort BaseRoom;
 
-    /// <summary>How many links fit each higher layer.</summary>
+    /// <summary>How many links the graph node can have in each layer above 0.</summary>
     public ushort UpperRoom;
 
     /// <summary>The highest layer that has the node.</summary>
@@ -31,13 +31,13 @@ internal unsafe struct GraphNode
 
     public VectorScale Scale;
 
-    /// <summary>Bytes of the block that are in use.</summary>
+    /// <summary>The size in bytes of the graph node with its vector and links.</summary>
     public readonly int Bytes => LinksOffset + LinkList.BytesFor(BaseRoom) + (Level * LinkList.BytesFor(UpperRoom));
 
-    /// <summary>The stored vector.</summary>
+    /// <summary>The address of the graph node's stored vector.</summary>
     public byte* Vector => (byte*)Unsafe.AsPointer(ref this) + sizeof(GraphNode);
 
-    /// <summary>The links in a layer of at most <see cref="Level"/>.</summary>
+    /// <summary>The graph node's links in a layer from 0 to <see cref="Level"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public LinkList Links(int layer)
     {
@@ -56,17 +56,17 @@ internal readonly unsafe struct LinkList(int* start, int room)
 {
     public int Count => *start;
 
-    /// <summary>How many more links fit.</summary>
+    /// <summary>How many more links the node has room for in this layer.</summary>
     public int Free => room - *start;
 
     public ReadOnlySpan<int> Ids => new(start + 1, *start);
 
-    /// <summary>The distance of each of <see cref="Ids"/>.</summary>
+    /// <summary>The distance to each linked node, in the order of <see cref="Ids"/>.</summary>
     public ReadOnlySpan<float> Distances => new(start + 1 + room, *start);
 
     public static int BytesFor(int room) => sizeof(int) + (room * (sizeof(int) + sizeof(float)));
 
-    /// <summary>Adds a new link.</summary>
+    /// <summary>Adds a link to a neighbour node, keeping the links sorted by id.</summary>
     public void Add(int id, float distance)
     {
         if (Free == 0)

@@ -7,9 +7,7 @@ namespace AkkaKv.Keyspace.Vectors;
 /// A hierarchical navigable small world graph (Malkov and Yashunin, 2016). Nothing points at the root, so it may move. <see cref="GraphSearch"/> reads the
 /// graph, and <see cref="GraphEditor"/> changes it.
 /// </summary>
-/// <remarks>
-/// Unlike in the paper, every link goes both ways. Redis's files require that, and it lets a removal find all links to a node without a scan.
-/// </remarks>
+/// <remarks>Unlike in the HNSW paper, every link goes both ways. Redis's files require that, and it lets a removal find all links to a node without a scan.</remarks>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GraphRoot
 {
@@ -19,18 +17,18 @@ internal unsafe struct GraphRoot
     /// <summary>The most links of a node in one layer. A removal takes time in proportion to the square of this.</summary>
     public const int LinksMax = 3 * EffectiveMMax;
 
-    // A larger M is capped at this: more links cost memory and time without improving recall.
+    // The cap on the HNSW parameter M: more links cost memory and time without improving recall.
     private const int EffectiveMMax = 128;
 
     /// <summary>The nodes by id. Ids have no gaps.</summary>
     public GraphNode** Nodes;
 
-    /// <summary>Where searches start; null in an empty graph.</summary>
+    /// <summary>The graph's entry point, where searches start; null in an empty graph.</summary>
     public GraphNode* Entry;
 
     public VectorFormat Format;
 
-    /// <summary>The paper's M: a node has at most this many links in a layer, and twice as many in layer 0.</summary>
+    /// <summary>The HNSW parameter M: a node has at most this many links in a layer, and twice as many in layer 0.</summary>
     public int M;
 
     public int Count;

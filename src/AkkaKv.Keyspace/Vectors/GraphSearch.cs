@@ -25,7 +25,7 @@ internal sealed unsafe class GraphSearch
 
     private readonly CandidateHeap _open = new();
 
-    // Holds complements, so that the farthest is on top.
+    // The nearest nodes found so far, stored as bitwise complements so that the farthest is on top of the min-heap.
     private readonly CandidateHeap _found = new();
 
     // A node was visited in this search if its stamp is the current one.
@@ -33,7 +33,7 @@ internal sealed unsafe class GraphSearch
     private ushort _stamp;
     private byte[] _query = [];
 
-    /// <summary>The working memory of this thread.</summary>
+    /// <summary>The calling thread's reusable graph search state.</summary>
     public static GraphSearch Current => _current ??= new GraphSearch();
 
     /// <summary>Whether the last search stopped at its effort limit.</summary>
@@ -52,14 +52,12 @@ internal sealed unsafe class GraphSearch
         return query;
     }
 
-    /// <summary>
-    /// About the <paramref name="ef"/> nearest nodes that the filter accepts, after following the links of at most <paramref name="effort"/> nodes of layer 0.
-    /// </summary>
+    /// <summary>Finds approximately the <paramref name="ef"/> nearest nodes that the filter accepts, following the links of at most <paramref name="effort"/> nodes of layer 0.</summary>
     public ReadOnlySpan<long> Nearest<TFilter>(GraphRoot* graph, GraphNode* query, int ef, TFilter filter, long effort)
         where TFilter : struct, INodeFilter =>
         graph->Count <= Math.Min(ef, effort) ? Scan(graph, query, ef, filter) : InLayer(graph, query, Descend(graph, query, 0), 0, ef, filter, effort);
 
-    /// <summary>Exactly the <paramref name="count"/> nearest nodes that the filter accepts, by a visit to all.</summary>
+    /// <summary>Finds exactly the <paramref name="count"/> nearest nodes that the filter accepts, by comparing all nodes.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ReadOnlySpan<long> Scan<TFilter>(GraphRoot* graph, GraphNode* query, int count, TFilter filter)
         where TFilter : struct, INodeFilter
@@ -92,7 +90,7 @@ internal sealed unsafe class GraphSearch
         return node;
     }
 
-    /// <summary>The paper's algorithm 2. The search passes through nodes that the filter refuses.</summary>
+    /// <summary>Searches one graph layer for the nearest nodes (algorithm 2 of the HNSW paper). The search passes through nodes that the filter refuses.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ReadOnlySpan<long> InLayer<TFilter>(GraphRoot* graph, GraphNode* query, GraphNode* start, int layer, int ef, TFilter filter, long effort)
         where TFilter : struct, INodeFilter
@@ -139,7 +137,7 @@ internal sealed unsafe class GraphSearch
                 return SortFound();
             }
 
-            // Without a branch, because whether a neighbour was visited is unpredictable.
+            // Collect the unvisited neighbours without a branch, because whether a neighbour was visited is unpredictable.
             freshCount = 0;
             foreach (var id in nodes[GraphCandidate.IdOf(open.Pop())]->Links(layer).Ids)
             {

@@ -21,7 +21,7 @@ internal sealed unsafe class GraphWalk
 
     private readonly CandidateHeap _open = new();
 
-    // Holds complements, so that the farthest is on top.
+    // The nearest nodes found so far, stored as bitwise complements so that the farthest is on top of the min-heap.
     private readonly CandidateHeap _found = new();
     private readonly IdSet _visited = new();
     private int _layer;
@@ -42,13 +42,13 @@ internal sealed unsafe class GraphWalk
     /// <summary>How many comparisons make one step of background work.</summary>
     public static int ComparisonsPerStep(VectorFormat format) => Math.Max(1, BytesPerStep / (format.Bytes + BytesPerVisit));
 
-    /// <summary>A <see cref="GraphCandidate"/> with a label in place of the id. The order is arbitrary, but near ones tend to come first.</summary>
+    /// <summary>Gets a search result as a <see cref="GraphCandidate"/> with the node's label instead of its id. The order is arbitrary, but near nodes tend to come first.</summary>
     public long FoundAt(int index) => ~_found.Items[^(index + 1)];
 
     /// <summary>Starts a search for the <paramref name="ef"/> nearest nodes of a layer.</summary>
-    /// <param name="start">A node that has the layer: the entry, or one near the query. Null in an empty graph.</param>
-    /// <param name="layer">The layer. Only in layer 0 may the graph change during the walk.</param>
-    /// <param name="ef">How many nodes to keep.</param>
+    /// <param name="start">The node where the search starts: the graph's entry point, or a node near the query. It must be in the layer; null in an empty graph.</param>
+    /// <param name="layer">The graph layer to search. Only in layer 0 may the graph change during the search.</param>
+    /// <param name="ef">How many nearest nodes the search keeps.</param>
     /// <param name="radius">Nodes within this distance are all followed and given a label, and do not count among the found ones.</param>
     /// <param name="effort">The most nodes whose links are followed.</param>
     public void Begin(GraphNode* start, int layer, int ef, float radius = float.NegativeInfinity, long effort = long.MaxValue)
@@ -59,14 +59,14 @@ internal sealed unsafe class GraphWalk
         Clear();
     }
 
-    /// <summary>Forgets what the walk has found.</summary>
+    /// <summary>Discards the results of the graph search.</summary>
     public void Clear()
     {
         Comparisons = _open.Count = _found.Count = 0;
         _visited.Clear();
     }
 
-    /// <summary>Walks on, and takes its comparisons from the budget. True when the walk has ended.</summary>
+    /// <summary>Continues the graph search, charging its comparisons to the budget. Returns true when the search has ended.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool Advance<TLabels>(GraphRoot* graph, GraphNode* query, TLabels labels, ref int budget)
         where TLabels : INodeLabels
@@ -142,7 +142,7 @@ internal sealed unsafe class GraphWalk
                 continue;
             }
 
-            // Without a branch, because whether a neighbour was visited is unpredictable.
+            // Collect the unvisited neighbours without a branch, because whether a neighbour was visited is unpredictable.
             foreach (var id in nodes[next]->Links(_layer).Ids)
             {
                 fresh[freshCount] = id;
@@ -151,7 +151,7 @@ internal sealed unsafe class GraphWalk
         }
     }
 
-    /// <summary>Goes greedily through the layers above the one that is searched. True when it has arrived.</summary>
+    /// <summary>Descends greedily through the graph's upper layers. Returns true on reaching the layer to be searched.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool Descend(GraphRoot* graph, GraphNode* query, ref int budget)
     {
@@ -185,7 +185,7 @@ internal sealed unsafe class GraphWalk
         return true;
     }
 
-    // A node as far as the farthest one is of no use, and following such nodes would lead through all copies of a vector.
+    // A candidate must be strictly nearer than the farthest result. Following equally distant nodes would lead through all copies of a vector.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool IsNearEnough(long candidate) => _found.Count < _ef || candidate >> 32 < ~_found.Least >> 32;
 

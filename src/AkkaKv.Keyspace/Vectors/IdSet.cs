@@ -9,7 +9,7 @@ internal sealed class IdSet
 
     public void Clear() => Array.Clear(_words);
 
-    /// <summary>False if the id was there already.</summary>
+    /// <summary>Adds a node id to the set. Returns false if it was already there.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Add(int id)
     {

@@ -10,10 +10,10 @@ internal static unsafe class NodePrefetch
 
     private const int StartBytesMax = 4 * CacheLine;
 
-    // The processor fetches the rest of a longer vector by itself, once it is read in order.
+    // The most bytes of a graph node to prefetch. The processor fetches the rest of a longer vector by itself, once it is read in order.
     private const int BytesMax = 16 * CacheLine;
 
-    /// <summary>The header and the beginning of the vector.</summary>
+    /// <summary>Prefetches a graph node's header and the beginning of its vector.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Start(GraphNode* node, int vectorBytes) => Fetch((byte*)node, Math.Min(sizeof(GraphNode) + vectorBytes, StartBytesMax));
 
@@ -25,7 +25,7 @@ internal static unsafe class NodePrefetch
     public static void Rest(GraphNode* node, int vectorBytes) =>
         Fetch((byte*)node + StartBytesMax + CacheLine, Math.Min(sizeof(GraphNode) + vectorBytes, BytesMax) - StartBytesMax - CacheLine);
 
-    /// <summary>The first links of layer 0.</summary>
+    /// <summary>Prefetches a graph node's first links of layer 0.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Links(GraphNode* node) => Fetch((byte*)node + node->LinksOffset, CacheLine);
 

@@ -10,9 +10,9 @@ internal readonly record struct VectorScale(float Norm, float Range);
 /// <summary>
 /// How the vectors of one graph are stored: normalized, then quantized. Every step rounds as in Redis, because clients and files see the bits.
 /// </summary>
-/// <param name="Dimensions">The number of components.</param>
-/// <param name="Quantization">What is kept of a component.</param>
-/// <param name="Kernel">Set for the field of a search index, which writes its vectors itself.</param>
+/// <param name="Dimensions">The number of components of each vector.</param>
+/// <param name="Quantization">How each vector component is stored.</param>
+/// <param name="Kernel">The component type and distance of a search index's vector field, which encodes its vectors itself; None for a vector set.</param>
 internal readonly record struct VectorFormat(int Dimensions, Quantization Quantization, FloatKernel Kernel = FloatKernel.None)
 {
     /// <summary>The largest magnitude of a <see cref="Quantization.Q8"/> component.</summary>
@@ -26,7 +26,7 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
         _ => (Dimensions + 63) / 64 * sizeof(ulong),
     };
 
-    /// <summary>Writes the <see cref="Bytes"/> of a vector.</summary>
+    /// <summary>Normalizes and quantizes a vector into its stored form of <see cref="Bytes"/> bytes.</summary>
     public VectorScale Encode(ReadOnlySpan<float> vector, Span<byte> stored)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(vector.Length, Dimensions);
@@ -73,7 +73,7 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
     /// <summary>Whether bytes from outside are a stored vector. <see cref="Distances"/> relies on a Q8 component never being -128.</summary>
     public bool Accepts(ReadOnlySpan<byte> stored) => stored.Length == Bytes && (Quantization != Quantization.Q8 || !stored.Contains((byte)0x80));
 
-    /// <summary>The squares are summed in groups of four, as in Redis. A vector without a length is left as it is.</summary>
+    /// <summary>Computes a vector's norm, summing the squares in groups of four as Redis does. A zero vector gets the norm 1, which leaves it unchanged.</summary>
     private static float NormOf(ReadOnlySpan<float> vector)
     {
         var sum = 0f;

@@ -20,10 +20,10 @@ internal sealed unsafe class ScratchBuffer
         Reset();
     }
 
-    /// <summary>Where the content starts. It may move whenever room is asked for.</summary>
+    /// <summary>The address of the buffer's content. The content may move whenever room is reserved.</summary>
     public byte* Start { get; private set; }
 
-    /// <summary>Bytes of content.</summary>
+    /// <summary>The length of the buffer's current content, in bytes.</summary>
     public int Length { get; set; }
 
     /// <summary>Makes room after the content and returns where it is. <see cref="Length"/> stays.</summary>
@@ -38,7 +38,7 @@ internal sealed unsafe class ScratchBuffer
         return Start + Length;
     }
 
-    /// <summary>Adds bytes to the content, which the caller fills, and returns where they are.</summary>
+    /// <summary>Extends the buffer's content by bytes that the caller fills, and returns their address.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte* Take(int size)
     {
@@ -50,7 +50,7 @@ internal sealed unsafe class ScratchBuffer
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Append(ReadOnlySpan<byte> bytes) => bytes.CopyTo(new Span<byte>(Take(bytes.Length), bytes.Length));
 
-    /// <summary>Returns the content, which stays where it is until <see cref="Reset"/>, and begins an empty one.</summary>
+    /// <summary>Returns the buffer's content, which stays at its address until <see cref="Reset"/>, and starts new empty content.</summary>
     public byte* Seal()
     {
         var content = Start;
@@ -86,7 +86,7 @@ internal sealed unsafe class ScratchBuffer
         var room = (int)Math.Clamp(needed + (needed / 2), 4 * PinnedSize, int.MaxValue);
         if (_blocks.Count > 0 && _blocks[^1] == (nint)Start)
         {
-            // Nothing in this block is sealed, so it may move.
+            // No finished content points into the buffer's current block, so reallocation may move the block.
             _blocks[^1] = (nint)NativeMemory.Realloc(Start, (nuint)room);
         }
         else

@@ -12,7 +12,7 @@ public static class ListAccess
         return new ListView(entry.Block);
     }
 
-    /// <summary>Changes the list of an entry of the database.</summary>
+    /// <summary>Opens an entry's list for editing.</summary>
     public static ListEditor EditList(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty list; the caller puts something into it or removes the key.</summary>

@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.Lists;
 /// </summary>
 internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, ListNodeLimit limit)
 {
-    // The smallest room for entries that a node begins with.
+    // The smallest initial capacity of a list node, in bytes.
     private const int FirstLength = 512;
 
     // A new end node starts at the list's size divided by this, so that a list that stays small wastes little.
@@ -19,7 +19,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
     // A single-node list shrinks when its usage falls below its capacity divided by this.
     private const int ShrinkShare = 8;
 
-    /// <summary>Adds an element after the last one.</summary>
+    /// <summary>Appends an element to the list.</summary>
     public void PushLast(Element element)
     {
         var before = heap.UsedBytes;
@@ -37,7 +37,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Adds an element before the first one.</summary>
+    /// <summary>Adds an element at the front of the list.</summary>
     public void PushFirst(Element element)
     {
         var before = heap.UsedBytes;
@@ -57,10 +57,10 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
     }
 
     /// <summary>Adds entries that are already encoded, at most <see cref="ListNodeLimit.Length"/> bytes of them, as a node of their own.</summary>
-    /// <param name="entries">The entries.</param>
-    /// <param name="count">Their number, not 0.</param>
-    /// <param name="roomBefore">Bytes to leave free before them.</param>
-    /// <param name="roomBehind">Bytes to leave free after them.</param>
+    /// <param name="entries">The encoded listpack entries to append.</param>
+    /// <param name="count">The number of listpack entries; not 0.</param>
+    /// <param name="roomBefore">Bytes to leave free in the new node before the entries.</param>
+    /// <param name="roomBehind">Bytes to leave free in the new node after the entries.</param>
     public void AddLast(ReadOnlySpan<byte> entries, int count, int roomBefore, int roomBehind)
     {
         var before = heap.UsedBytes;
@@ -72,7 +72,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Removes elements from the front, at most as many as there are.</summary>
+    /// <summary>Removes up to <paramref name="count"/> elements from the front of the list.</summary>
     public void RemoveFirst(long count)
     {
         var before = heap.UsedBytes;
@@ -95,7 +95,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Removes elements from the end, at most as many as there are.</summary>
+    /// <summary>Removes up to <paramref name="count"/> elements from the end of the list.</summary>
     public void RemoveLast(long count)
     {
         var before = heap.UsedBytes;
@@ -156,7 +156,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Removes elements equal to one, at most <paramref name="budget"/>, from the front or from the end. Returns how many.</summary>
+    /// <summary>Removes up to <paramref name="budget"/> list elements that equal the given one, from the front or from the end. Returns how many.</summary>
     public long RemoveEqual(Element element, bool fromEnd, long budget)
     {
         var before = heap.UsedBytes;
@@ -188,14 +188,14 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
 
     private bool Admits(ListNode node, int size) => node.Count < limit.Count && node.Length + size <= limit.Length;
 
-    /// <summary>Makes room at one side of a node that admits more: by moving its entries if half of it is free, or by giving it a larger block.</summary>
+    /// <summary>Makes room at one side of a list node that is below its limit: by moving its entries if half of it is free, or by giving it a larger block.</summary>
     private bool TryMakeRoom(ref ListNode node, int size, bool behind)
     {
         var room = node.Capacity - ListNode.HeadSize;
         var free = room - node.Length;
         if (free >= size && free >= room / 2)
         {
-            // The other side keeps some room too, so that pushing at both in turn does not move everything each time.
+            // The node's other side keeps some room too, so that alternating pushes at both ends do not move all entries each time.
             var other = Math.Min(free - size, free / 4);
             BeforeChange(node);
             node.SetRoomBefore(behind ? other : free - other);
@@ -230,7 +230,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         return larger;
     }
 
-    /// <summary>A node at an end for an element of that size.</summary>
+    /// <summary>Allocates a new first or last list node with room for an element of the given size.</summary>
     private ListNode NewNode(int size)
     {
         var length = Math.Min(Math.Max(root->Bytes / NewNodeShare, FirstLength), limit.Length);
@@ -337,7 +337,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         root->LinkBetween(node, second, node.Next);
     }
 
-    /// <summary>Joins a node that lost entries with the neighbour at one side if together they fill no more than half of one.</summary>
+    /// <summary>Merges a list node that lost entries with a neighbour if together they fill no more than half a node.</summary>
     private void Merge(ListNode node, bool withNext)
     {
         var (first, second) = withNext ? (node, node.Next) : (node.Previous, node);

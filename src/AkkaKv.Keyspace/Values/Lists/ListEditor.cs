@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.Lists;
 /// </summary>
 public readonly unsafe ref struct ListEditor
 {
-    // Up to this many bytes, moving all entries for a push at the front is a better trade than a node's memory overhead.
+    // The size in bytes up to which a list stays one listpack. Below it, moving all entries for a push at the front is a better trade than a node's memory overhead.
     private const int PackedMax = 1024;
 
     private readonly ValueLocation _location;
@@ -31,7 +31,7 @@ public readonly unsafe ref struct ListEditor
 
     private ListChain Chain => new(Root, _location.Heap, Limit);
 
-    /// <summary>Adds an element before the first one.</summary>
+    /// <summary>Adds an element at the front of the list.</summary>
     public void PushFirst(ReadOnlySpan<byte> bytes)
     {
         _location.BeginChange();
@@ -48,7 +48,7 @@ public readonly unsafe ref struct ListEditor
         root->NoteGrowth(limit);
     }
 
-    /// <summary>Adds an element after the last one.</summary>
+    /// <summary>Appends an element to the list.</summary>
     public void PushLast(ReadOnlySpan<byte> bytes)
     {
         _location.BeginChange();
@@ -65,7 +65,7 @@ public readonly unsafe ref struct ListEditor
         root->NoteGrowth(limit);
     }
 
-    /// <summary>Removes elements from the front, at most as many as there are.</summary>
+    /// <summary>Removes up to <paramref name="count"/> elements from the front of the list.</summary>
     public void RemoveFirst(long count)
     {
         _location.BeginChange();
@@ -81,7 +81,7 @@ public readonly unsafe ref struct ListEditor
         root->NoteShrinking(limit);
     }
 
-    /// <summary>Removes elements from the end, at most as many as there are.</summary>
+    /// <summary>Removes up to <paramref name="count"/> elements from the end of the list.</summary>
     public void RemoveLast(long count)
     {
         if (count == 0)
@@ -119,7 +119,7 @@ public readonly unsafe ref struct ListEditor
         NoteShrinking();
     }
 
-    /// <summary>Adds an element before the one at this index, which exists, or after the last one.</summary>
+    /// <summary>Inserts a list element before an existing index, or at the end if the index is the list's length.</summary>
     public void Insert(long index, ReadOnlySpan<byte> bytes)
     {
         if (index == View.Count)
@@ -141,7 +141,7 @@ public readonly unsafe ref struct ListEditor
         NoteGrowth();
     }
 
-    /// <summary>Removes elements equal to one, at most <paramref name="count"/> of them, from the front or from the end. Returns how many.</summary>
+    /// <summary>Removes up to <paramref name="count"/> list elements that equal the given bytes, from the front or from the end. Returns how many.</summary>
     public long RemoveEqual(ReadOnlySpan<byte> bytes, long count, bool fromEnd)
     {
         _location.BeginChange();
@@ -152,7 +152,7 @@ public readonly unsafe ref struct ListEditor
     }
 
     /// <summary>Appends the entries of a validated listpack. They are copied without re-encoding if the list is empty and will be large.</summary>
-    /// <param name="pack">A listpack that has been checked.</param>
+    /// <param name="pack">The validated listpack whose entries are appended.</param>
     public void Append(ReadOnlySpan<byte> pack)
     {
         _location.BeginChange();
@@ -206,7 +206,7 @@ public readonly unsafe ref struct ListEditor
         }
     }
 
-    /// <summary>Whether the list stays a listpack after adding an entry of this size. If not, it is a chain on return.</summary>
+    /// <summary>Whether the list stays a listpack after adding an entry of this size. If not, the list is converted to a chain of nodes.</summary>
     private bool KeepsPacked(int size, bool isAtFront)
     {
         if (!IsPacked)

@@ -29,7 +29,7 @@ public unsafe ref struct ListEnumerator
     /// <summary>The element at the enumerator's position.</summary>
     public readonly Element Current => ListpackEntry.Read(in *_current);
 
-    /// <summary>Finds the next element; false at the end.</summary>
+    /// <summary>Advances to the next list element; false at the end.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool MoveNext()
     {
@@ -80,7 +80,7 @@ public unsafe ref struct ListReverseEnumerator
     /// <summary>The element at the enumerator's position.</summary>
     public readonly Element Current => ListpackEntry.Read(in *_current);
 
-    /// <summary>Finds the next element; false at the end.</summary>
+    /// <summary>Moves to the previous list element; false at the front of the list.</summary>
     public bool MoveNext()
     {
         if (_left == 0)

@@ -12,7 +12,7 @@ namespace AkkaKv.Keyspace.Values.Lists;
 /// </summary>
 internal readonly unsafe struct ListNode
 {
-    /// <summary>Bytes before the room for entries.</summary>
+    /// <summary>The size of a list node's header, in bytes.</summary>
     public const int HeadSize = 32;
 
     private readonly Head* _head;
@@ -22,58 +22,58 @@ internal readonly unsafe struct ListNode
         _head = (Head*)block;
     }
 
-    /// <summary>Whether this is no node.</summary>
+    /// <summary>Whether this handle refers to no list node.</summary>
     public bool IsNull => _head == null;
 
-    /// <summary>The node with the elements before these.</summary>
+    /// <summary>The previous node of the list.</summary>
     public ListNode Previous
     {
         get => new(_head->Previous);
         set => _head->Previous = (byte*)value._head;
     }
 
-    /// <summary>The node with the elements after these.</summary>
+    /// <summary>The next node of the list.</summary>
     public ListNode Next
     {
         get => new(_head->Next);
         set => _head->Next = (byte*)value._head;
     }
 
-    /// <summary>Where the first entry starts.</summary>
+    /// <summary>The offset of the first entry in the list node's block.</summary>
     public int Start => _head->Start;
 
-    /// <summary>Where the last entry ends.</summary>
+    /// <summary>The offset after the last entry in the list node's block.</summary>
     public int End => _head->End;
 
-    /// <summary>Number of entries.</summary>
+    /// <summary>The number of elements in the list node.</summary>
     public int Count => _head->Count;
 
-    /// <summary>Bytes of all entries.</summary>
+    /// <summary>The total size of the list node's entries, in bytes.</summary>
     public int Length => _head->End - _head->Start;
 
-    /// <summary>All entries.</summary>
+    /// <summary>The list node's elements, encoded as listpack entries.</summary>
     public ReadOnlySpan<byte> Entries => new(Address + Start, Length);
 
-    /// <summary>Where the block starts.</summary>
+    /// <summary>The address of the list node's block.</summary>
     public byte* Address => (byte*)_head;
 
-    /// <summary>Bytes of the block.</summary>
+    /// <summary>The size of the list node's block, in bytes.</summary>
     public int Capacity => (int)NativeHeap.CapacityOf((byte*)_head, _head->SizeClass);
 
-    /// <summary>Bytes free before the first entry.</summary>
+    /// <summary>Free bytes before the list node's first entry.</summary>
     public int RoomBefore => Start - HeadSize;
 
-    /// <summary>Bytes free after the last entry.</summary>
+    /// <summary>Free bytes after the list node's last entry.</summary>
     public int RoomBehind => Capacity - End;
 
-    /// <summary>One bit for each snapshot of the database; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
+    /// <summary>The list node's visited marks, one bit for each running snapshot; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
     public byte SnapshotMarks
     {
         get => _head->SnapshotMarks;
         set => _head->SnapshotMarks = value;
     }
 
-    /// <summary>Whether both refer to the same node.</summary>
+    /// <summary>Whether two handles refer to the same list node.</summary>
     public bool Is(ListNode other) => _head == other._head;
 
     /// <summary>Allocates an empty node with room for this many bytes of entries; <see cref="SetRoomBefore"/> sets where they start.</summary>
@@ -85,10 +85,8 @@ internal readonly unsafe struct ListNode
         return node;
     }
 
-    /// <summary>The node at an address.</summary>
     public static ListNode At(byte* block) => new(block);
 
-    /// <summary>Gives the node's block back.</summary>
     public void Free(NativeHeap heap) => heap.Free((byte*)_head, _head->SizeClass);
 
     /// <summary>Positions the entries after this many free bytes, moving them if there are any.</summary>
@@ -101,7 +99,7 @@ internal readonly unsafe struct ListNode
         _head->Start = start;
     }
 
-    /// <summary>Adds entries after the last one, where there is room for them.</summary>
+    /// <summary>Appends encoded entries to the list node, which must have room for them.</summary>
     public void Append(ReadOnlySpan<byte> entries, int count)
     {
         Debug.Assert(entries.Length <= RoomBehind);
@@ -110,7 +108,7 @@ internal readonly unsafe struct ListNode
         _head->Count += count;
     }
 
-    /// <summary>Adds entries before the first one, where there is room for them.</summary>
+    /// <summary>Adds encoded entries at the front of the list node, which must have room for them.</summary>
     public void Prepend(ReadOnlySpan<byte> entries, int count)
     {
         Debug.Assert(entries.Length <= RoomBefore);
@@ -119,7 +117,7 @@ internal readonly unsafe struct ListNode
         _head->Count += count;
     }
 
-    /// <summary>Adds an element of that encoded size after the last one, where there is room for it.</summary>
+    /// <summary>Appends an element of the given encoded size to the list node, which must have room for it.</summary>
     public void Append(Element element, int size)
     {
         Debug.Assert(size <= RoomBehind);
@@ -128,7 +126,7 @@ internal readonly unsafe struct ListNode
         _head->Count++;
     }
 
-    /// <summary>Adds an element of that encoded size before the first one, where there is room for it.</summary>
+    /// <summary>Adds an element of the given encoded size at the front of the list node, which must have room for it.</summary>
     public void Prepend(Element element, int size)
     {
         Debug.Assert(size <= RoomBefore);
@@ -137,10 +135,7 @@ internal readonly unsafe struct ListNode
         _head->Count++;
     }
 
-    /// <summary>
-    /// Writes an element of that encoded size before the entry or end at <paramref name="at"/> and returns where it stands; there is room for it at one side.
-    /// The shorter side moves if both have room.
-    /// </summary>
+    /// <summary>Inserts an element of the given encoded size at offset <paramref name="at"/> of the list node, and returns its new offset. One side of the node must have room; if both do, the shorter side moves.</summary>
     public int Insert(int at, Element element, int size)
     {
         Debug.Assert(at >= Start && at <= End && (size <= RoomBefore || size <= RoomBehind));
@@ -161,7 +156,7 @@ internal readonly unsafe struct ListNode
         return at;
     }
 
-    /// <summary>Removes the entry at <paramref name="at"/>; the shorter side moves.</summary>
+    /// <summary>Removes the list node's entry at offset <paramref name="at"/>, and closes the gap from the shorter side.</summary>
     public void Remove(int at)
     {
         var behind = at + SizeAt(at);
@@ -179,7 +174,7 @@ internal readonly unsafe struct ListNode
         _head->Count--;
     }
 
-    /// <summary>Removes the first entries, fewer than there are.</summary>
+    /// <summary>Removes entries from the front of the list node. At least one must remain.</summary>
     public void RemoveFirst(int count)
     {
         Debug.Assert(count < Count);
@@ -187,7 +182,7 @@ internal readonly unsafe struct ListNode
         _head->Count -= count;
     }
 
-    /// <summary>Removes the last entries, fewer than there are.</summary>
+    /// <summary>Removes entries from the end of the list node. At least one must remain.</summary>
     public void RemoveLast(int count)
     {
         Debug.Assert(count < Count);
@@ -202,10 +197,7 @@ internal readonly unsafe struct ListNode
         _head->Count -= count;
     }
 
-    /// <summary>
-    /// Removes entries that hold <paramref name="element"/> until <paramref name="budget"/>, the most to remove, is used up; looks from the end if so wished.
-    /// Returns how many.
-    /// </summary>
+    /// <summary>Removes up to <paramref name="budget"/> entries that equal <paramref name="element"/> from the list node, searching from the front or the end. Returns how many.</summary>
     public int RemoveEqual(Element element, bool fromEnd, ref long budget)
     {
         var removed = 0;
@@ -234,7 +226,7 @@ internal readonly unsafe struct ListNode
                 continue;
             }
 
-            // Nothing else is removed: the rest moves in one piece.
+            // No more entries will be removed, so move the node's remaining entries in one piece.
             var rest = fromEnd ? at - Start : End - at;
             Move(fromEnd ? Start : at, fromEnd ? kept - rest : kept, rest);
             kept = fromEnd ? kept - rest : kept + rest;
@@ -280,21 +272,21 @@ internal readonly unsafe struct ListNode
         return at;
     }
 
-    /// <summary>The element at an offset.</summary>
+    /// <summary>Reads the element at a byte offset in the list node.</summary>
     public Element Get(int at)
     {
         Debug.Assert(at >= Start && at < End);
         return ListpackEntry.Read(in Address[at]);
     }
 
-    /// <summary>Bytes of the entry at an offset.</summary>
+    /// <summary>The size in bytes of the entry at an offset in the list node.</summary>
     public int SizeAt(int at)
     {
         Debug.Assert(at >= Start && at < End);
         return ListpackEntry.SizeAt(in Address[at]);
     }
 
-    /// <summary>Writes another element of the same encoded size where an entry stands.</summary>
+    /// <summary>Overwrites a list node's entry with an element of the same encoded size.</summary>
     public void Overwrite(int at, Element element) => ListpackEntry.Write(new Span<byte>(Address + at, SizeAt(at)), element);
 
     private int SizeBefore(int at)

@@ -6,12 +6,12 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>The operations of lists. A large one is saved and moved a node at a time.</summary>
+/// <summary>Implements the per-type operations for lists. A large list is saved and moved one node at a time.</summary>
 internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, ICollectionOperations
 {
     private const long WalkedFromNodes = 16;
 
-    // The kinds of nodes in RDB files.
+    // The kinds of quicklist nodes in RDB files.
     private const ulong PlainNode = 1;
     private const ulong PackedNode = 2;
 
@@ -91,14 +91,14 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
 
     public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
     {
-        // A list grows a node at a time.
+        // A list grows a node at a time, so there is nothing to reserve in advance.
     }
 
     internal override bool IsExpanded(Entry entry) => !entry.IsCompact;
 
     internal override void Expand(Database database, Entry entry)
     {
-        // A list's encoding follows from its size.
+        // A moved list needs no conversion, because a list's encoding follows from its size.
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest)

@@ -26,7 +26,7 @@ public ref struct ListPieces
     /// <summary>The number of entries of the piece at the enumerator's position.</summary>
     public readonly int Count => _pack.IsEmpty ? _node.Count : Listpack.Count(_pack);
 
-    /// <summary>Finds the next piece; false at the end.</summary>
+    /// <summary>Advances to the list's next run of listpack entries; false at the end.</summary>
     public bool MoveNext()
     {
         if (!_pack.IsEmpty)

@@ -8,19 +8,19 @@ namespace AkkaKv.Keyspace.Values.Lists;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ListRoot
 {
-    /// <summary>The node of the first elements.</summary>
+    /// <summary>The first node of the list.</summary>
     public ListNode First;
 
-    /// <summary>The node of the last elements.</summary>
+    /// <summary>The last node of the list.</summary>
     public ListNode Last;
 
-    /// <summary>Number of elements.</summary>
+    /// <summary>The number of elements in the list.</summary>
     public long Count;
 
-    /// <summary>Number of nodes.</summary>
+    /// <summary>The number of nodes in the list.</summary>
     public long NodeCount;
 
-    /// <summary>Bytes of the heap that the nodes take.</summary>
+    /// <summary>Bytes of the heap that the list's nodes take.</summary>
     public long Bytes;
 
     /// <summary>The link number in <see cref="Snapshots.ValueWalks"/> while snapshots walk the list; otherwise 0.</summary>
@@ -29,7 +29,7 @@ internal unsafe struct ListRoot
     /// <summary>Whether Redis 8 would call the list a quicklist: it has outgrown one listpack, and has not shrunk to half of one since.</summary>
     public bool IsQuicklist;
 
-    /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>. A node costs as much as one element: freeing it does not look at its elements.</summary>
+    /// <summary>Frees part of a large list; see <see cref="Types.IStructureOperations.FreeSome"/>. A node counts as one element, because freeing it does not read its elements.</summary>
     public static bool FreeSome(ListRoot* root, NativeHeap heap, ref int budget)
     {
         while (!root->First.IsNull)
@@ -47,7 +47,7 @@ internal unsafe struct ListRoot
         return true;
     }
 
-    /// <summary>See <see cref="Types.IStructureOperations.Copy"/>.</summary>
+    /// <summary>Copies a large list; see <see cref="Types.IStructureOperations.Copy"/>.</summary>
     public static void Copy(ListRoot* source, ListRoot* target, NativeHeap heap)
     {
         *target = default;
@@ -101,7 +101,7 @@ internal unsafe struct ListRoot
         return left >= 0;
     }
 
-    /// <summary>Puts a node after the last one.</summary>
+    /// <summary>Links a node at the end of the list.</summary>
     public void LinkLast(ListNode node) => LinkBetween(Last, node, default);
 
     /// <summary>Puts a node between two neighbours, of which one or both may be missing.</summary>
@@ -121,7 +121,7 @@ internal unsafe struct ListRoot
         LinkAround(node);
     }
 
-    /// <summary>Takes a node out.</summary>
+    /// <summary>Unlinks a node from the list.</summary>
     public void Unlink(ListNode node)
     {
         var (previous, next) = (node.Previous, node.Next);

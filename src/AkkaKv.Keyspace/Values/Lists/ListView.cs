@@ -14,13 +14,13 @@ public readonly unsafe ref struct ListView
         _block = block;
     }
 
-    /// <summary>Number of elements.</summary>
+    /// <summary>The number of elements in the list.</summary>
     public long Count => IsPacked ? Listpack.Count(Pack) : Root->Count;
 
     /// <summary>Whether the list is a listpack.</summary>
     public bool IsPacked => !_block.IsStructured;
 
-    /// <summary>The listpack; only if the list is one.</summary>
+    /// <summary>The listpack of a compact list. Must not be read for a large list.</summary>
     public ReadOnlySpan<byte> Pack
     {
         get
@@ -64,10 +64,10 @@ public readonly unsafe ref struct ListView
         return true;
     }
 
-    /// <summary>Enumerates all elements.</summary>
+    /// <summary>Enumerates all elements of the list, front to back.</summary>
     public ListEnumerator GetEnumerator() => Range(0, Count);
 
-    /// <summary>Enumerates <paramref name="count"/> elements from a number on, which all exist.</summary>
+    /// <summary>Enumerates <paramref name="count"/> list elements from an index on. The whole range must exist.</summary>
     public ListEnumerator Range(long first, long count)
     {
         Debug.Assert(first >= 0 && count >= 0 && first + count <= Count);
@@ -85,7 +85,7 @@ public readonly unsafe ref struct ListView
         return new ListEnumerator(node, node.Seek((int)first), count);
     }
 
-    /// <summary>Enumerates <paramref name="count"/> elements backwards, beginning with a number; all of them exist.</summary>
+    /// <summary>Enumerates <paramref name="count"/> list elements backwards from an index. The whole range must exist.</summary>
     public ListReverseEnumerator Reverse(long first, long count)
     {
         Debug.Assert(count >= 0 && first >= count - 1 && first < Count);

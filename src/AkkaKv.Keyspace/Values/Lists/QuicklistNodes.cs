@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.Lists;
 /// Enumerates a list as the quicklist nodes of an RDB file: runs of listpack entries, or a single long element (a plain node). Our own nodes are used as they
 /// are unless they contain a long element.
 /// </summary>
-/// <param name="list">The list.</param>
+/// <param name="list">The list to enumerate as quicklist nodes.</param>
 /// <param name="plainLength">Elements of at least this many bytes become plain nodes; see <see cref="EncodingLimits.ListPlainLength"/>.</param>
 public ref struct QuicklistNodes(ListView list, long plainLength)
 {
@@ -17,16 +17,16 @@ public ref struct QuicklistNodes(ListView list, long plainLength)
     /// <summary>The entries of the node at the enumerator's position, without a listpack's header and terminator.</summary>
     public ReadOnlySpan<byte> Entries { get; private set; }
 
-    /// <summary>The number of its elements.</summary>
+    /// <summary>The number of elements in the current quicklist node.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Whether it is a plain node.</summary>
+    /// <summary>Whether the current quicklist node is a plain node, which holds one long element.</summary>
     public bool IsPlain { get; private set; }
 
-    /// <summary>The first element of the node.</summary>
+    /// <summary>The first element of the current quicklist node.</summary>
     public readonly Element Element => ListpackEntry.Read(in Entries[0]);
 
-    /// <summary>Finds the next node; false at the end.</summary>
+    /// <summary>Advances to the next quicklist node; false at the end.</summary>
     public bool MoveNext()
     {
         while (_restCount == 0)
@@ -40,7 +40,7 @@ public ref struct QuicklistNodes(ListView list, long plainLength)
             _restCount = _pieces.Count;
         }
 
-        // An entry is hardly shorter than its element, unless that is an integer.
+        // A listpack entry is at least as long as its element, unless the element is an integer. So a short run of entries holds no long element.
         var (length, count) = Math.Max(_rest.Length, Element.ScratchSize) < plainLength ? (_rest.Length, _restCount) : BeforePlain();
         IsPlain = count == 0;
         if (IsPlain)

@@ -13,13 +13,13 @@ namespace AkkaKv.Keyspace.Values.Packed;
 /// </remarks>
 internal static class Intset
 {
-    /// <summary>The length of a set without integers.</summary>
+    /// <summary>The size of an empty intset, in bytes.</summary>
     public const int EmptySize = IntsetHead.Size;
 
-    /// <summary>Makes the buffer's beginning an empty set.</summary>
+    /// <summary>Writes an empty intset at the start of the buffer.</summary>
     public static void Initialize(Span<byte> buffer) => IntsetHead.Write(buffer, sizeof(short), 0);
 
-    /// <summary>How many integers there are.</summary>
+    /// <summary>The number of integers in the intset.</summary>
     public static int Count(ReadOnlySpan<byte> set) => IntsetHead.Count(set);
 
     /// <summary>The length of the set in bytes.</summary>
@@ -40,8 +40,8 @@ internal static class Intset
     }
 
     /// <summary>An integer at random, each equally likely; the set must not be empty.</summary>
-    /// <param name="set">The set.</param>
-    /// <param name="random">64 random bits.</param>
+    /// <param name="set">The intset's bytes.</param>
+    /// <param name="random">64 random bits that select the integer.</param>
     public static long Random(ReadOnlySpan<byte> set, ulong random) => Get(set, (int)Math.BigMul(random, (ulong)Count(set), out _));
 
     /// <summary>The rank of an integer; if it is not in the set, the complement (~) of the rank that it would have.</summary>
@@ -54,7 +54,7 @@ internal static class Intset
             return value < 0 ? ~0 : ~count;
         }
 
-        // Ascending integers are the common case, and the end is where they go.
+        // Integers usually arrive in ascending order, so check the end of the intset first.
         if (count == 0 || value > Read(set, width, count - 1))
         {
             return ~count;
@@ -85,9 +85,9 @@ internal static class Intset
         Size(Math.Max(IntsetHead.Width(set), WidthOf(value)), IntsetHead.Count(set) + 1);
 
     /// <summary>Adds an integer that is not in the set.</summary>
-    /// <param name="buffer">The set with room after it, <see cref="SizeWith"/> in all.</param>
-    /// <param name="index">The rank that it gets: the complement of what <see cref="Find"/> returned.</param>
-    /// <param name="value">The integer.</param>
+    /// <param name="buffer">The intset followed by spare room, <see cref="SizeWith"/> bytes in all.</param>
+    /// <param name="index">The index at which to insert the integer: the complement of what <see cref="Find"/> returned.</param>
+    /// <param name="value">The integer to add to the intset.</param>
     public static int Insert(Span<byte> buffer, int index, long value)
     {
         Debug.Assert(Find(buffer, value) == ~index);
@@ -110,7 +110,7 @@ internal static class Intset
         return Size(width, count + 1);
     }
 
-    /// <summary>Removes the integer of a rank.</summary>
+    /// <summary>Removes the integer at an index of the intset.</summary>
     public static int Remove(Span<byte> buffer, int index)
     {
         var width = IntsetHead.Width(buffer);

@@ -18,7 +18,7 @@ internal static class Listpack
     /// <summary>Size of the header, which is the offset of the first entry.</summary>
     public const int HeadSize = 6;
 
-    /// <summary>Redis adds nothing to a listpack that would become larger than this.</summary>
+    /// <summary>The size in bytes beyond which Redis does not grow a listpack.</summary>
     public const int MaxSafeSize = 1 << 30;
 
     private const int CountAt = 4;
@@ -42,7 +42,7 @@ internal static class Listpack
         return size;
     }
 
-    /// <summary>Number of entries; from 65535 on they are counted one by one.</summary>
+    /// <summary>The number of entries in a listpack. From 65535 on they are counted one by one.</summary>
     public static int Count(ReadOnlySpan<byte> pack)
     {
         int count = StoredCount(pack);
@@ -60,17 +60,17 @@ internal static class Listpack
         return count;
     }
 
-    /// <summary>The first entry, or -1.</summary>
+    /// <summary>The offset of the listpack's first entry; -1 if it is empty.</summary>
     public static int First(ReadOnlySpan<byte> pack) => AtOrNone(pack, HeadSize);
 
-    /// <summary>The last entry, or -1.</summary>
+    /// <summary>The offset of the listpack's last entry; -1 if it is empty.</summary>
     public static int Last(ReadOnlySpan<byte> pack) => Previous(pack, TotalBytes(pack) - 1);
 
-    /// <summary>The entry after this one, or -1.</summary>
+    /// <summary>The offset of the listpack entry after the given one; -1 if there is none.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Next(ReadOnlySpan<byte> pack, int at) => AtOrNone(pack, Behind(pack, at));
 
-    /// <summary>The entry before this one or before the end (<see cref="TotalBytes"/> - 1), or -1.</summary>
+    /// <summary>The offset of the listpack entry before the given entry or before the end (<see cref="TotalBytes"/> - 1); -1 if there is none.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Previous(ReadOnlySpan<byte> pack, int at)
     {
@@ -78,7 +78,7 @@ internal static class Listpack
         return at == HeadSize ? -1 : at - ListpackEntry.SizeBefore(in EntryAt(pack, at));
     }
 
-    /// <summary>The entry at this index, from 0 on, or from -1 on backwards from the end; -1 if there is none.</summary>
+    /// <summary>The offset of the listpack entry at an index, where negative indexes count from the end; -1 if there is none.</summary>
     public static int Seek(ReadOnlySpan<byte> pack, int index)
     {
         int count = StoredCount(pack);
@@ -89,7 +89,7 @@ internal static class Listpack
                 return -1;
             }
 
-            // From the nearer end.
+            // Search from the nearer end of the listpack.
             if (index >= 0 && index > count / 2)
             {
                 index -= count;
@@ -121,7 +121,7 @@ internal static class Listpack
         return at;
     }
 
-    /// <summary>The element at an offset.</summary>
+    /// <summary>Reads the element at a byte offset in the listpack.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Element Get(ReadOnlySpan<byte> pack, int at)
     {
@@ -129,7 +129,7 @@ internal static class Listpack
         return ListpackEntry.Read(in EntryAt(pack, at));
     }
 
-    /// <summary>Where the entry after this one starts; the end (<see cref="TotalBytes"/> - 1) if there is none.</summary>
+    /// <summary>The offset just after a listpack entry: the next entry, or the terminator (<see cref="TotalBytes"/> - 1).</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Behind(ReadOnlySpan<byte> pack, int at)
     {
@@ -143,7 +143,7 @@ internal static class Listpack
     /// </summary>
     public static int Find(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> element, int from, int skip) => Find(pack, Element.Canonical(element), from, skip);
 
-    /// <summary>As the other overload, with an element that is <see cref="Element.Canonical"/>.</summary>
+    /// <summary>Finds the offset of an element in a listpack, or -1. The element must already be in <see cref="Element.Canonical"/> form.</summary>
     public static int Find(ReadOnlySpan<byte> pack, Element element, int from, int skip)
     {
         for (var at = from; at >= 0;)
@@ -163,10 +163,10 @@ internal static class Listpack
         return -1;
     }
 
-    /// <summary>Bytes that an element takes, its back length included.</summary>
+    /// <summary>Bytes that an element takes in a listpack, including the trailing length field.</summary>
     public static int EncodedSize(ReadOnlySpan<byte> element) => ListpackEntry.Size(element);
 
-    /// <summary>Bytes that an integer takes, its back length included.</summary>
+    /// <summary>Bytes that an integer takes in a listpack, including the trailing length field.</summary>
     public static int EncodedSize(long integer) => ListpackEntry.Size(integer);
 
     /// <summary>
@@ -175,7 +175,7 @@ internal static class Listpack
     /// </summary>
     public static int Insert(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Insert(buffer, at, Element.Canonical(element));
 
-    /// <summary>As <see cref="Insert(Span{byte}, int, ReadOnlySpan{byte})"/>; an element of text stays text. It must not be one of this buffer.</summary>
+    /// <summary>Inserts an element into a listpack without converting text to an integer. The element must not point into the buffer.</summary>
     public static int Insert(Span<byte> buffer, int at, Element element)
     {
         var size = ListpackEntry.Size(element);
@@ -184,13 +184,13 @@ internal static class Listpack
         return total;
     }
 
-    /// <summary>Inserts as the last one.</summary>
+    /// <summary>Appends an element to a listpack, stored as an integer if its bytes spell one.</summary>
     public static int Append(Span<byte> buffer, ReadOnlySpan<byte> element) => Insert(buffer, TotalBytes(buffer) - 1, Element.Canonical(element));
 
-    /// <summary>Inserts as the last one.</summary>
+    /// <summary>Appends an element to a listpack without converting text to an integer.</summary>
     public static int Append(Span<byte> buffer, Element element) => Insert(buffer, TotalBytes(buffer) - 1, element);
 
-    /// <summary>Inserts as the first one.</summary>
+    /// <summary>Inserts an element at the front of a listpack.</summary>
     public static int Prepend(Span<byte> buffer, ReadOnlySpan<byte> element) => Insert(buffer, HeadSize, Element.Canonical(element));
 
     /// <summary>Inserts whole entries that are already encoded, before the entry or end at an offset.</summary>
@@ -204,7 +204,7 @@ internal static class Listpack
     /// <summary>Replaces the entry at an offset and returns the new total size; the buffer has room for it.</summary>
     public static int Replace(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Replace(buffer, at, Element.Canonical(element));
 
-    /// <summary>As <see cref="Replace(Span{byte}, int, ReadOnlySpan{byte})"/>; an element of text stays text. It must not be one of this buffer.</summary>
+    /// <summary>Replaces a listpack entry without converting text to an integer. The element must not point into the buffer.</summary>
     public static int Replace(Span<byte> buffer, int at, Element element)
     {
         var total = TotalBytes(buffer);
@@ -270,7 +270,7 @@ internal static class Listpack
         return stored == UnknownCount || stored == count;
     }
 
-    /// <summary>Notes that this many entries were added or, if negative, removed.</summary>
+    /// <summary>Adjusts the entry count in a listpack's header by a positive or negative amount.</summary>
     internal static void AddToCount(Span<byte> buffer, int added)
     {
         var stored = StoredCount(buffer);

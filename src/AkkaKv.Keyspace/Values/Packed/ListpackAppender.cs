@@ -9,21 +9,21 @@ internal ref struct ListpackAppender
     private int _at;
     private int _added;
 
-    /// <param name="buffer">The listpack with room for what is added after it.</param>
+    /// <param name="buffer">The listpack, followed by room for the elements to add.</param>
     public ListpackAppender(Span<byte> buffer)
     {
         _buffer = buffer;
         _at = Listpack.TotalBytes(buffer) - 1;
     }
 
-    /// <summary>Adds an element; one of text stays text.</summary>
+    /// <summary>Appends an element to the listpack without converting text to an integer.</summary>
     public void Add(Element element)
     {
         _at += ListpackEntry.Write(_buffer[_at..], element);
         _added++;
     }
 
-    /// <summary>Adds an integer.</summary>
+    /// <summary>Appends an integer to the listpack.</summary>
     public void Add(long integer) => Add(new Element(integer));
 
     /// <summary>Completes the listpack and returns its size.</summary>

@@ -7,7 +7,7 @@ internal sealed class ListpackBuffer
 
     private byte[] _pack = [];
 
-    /// <summary>A listpack of the entries; valid until the next call.</summary>
+    /// <summary>Adds a header and a terminator to encoded entries. The resulting listpack is valid until the next call.</summary>
     public ReadOnlySpan<byte> Wrap(ReadOnlySpan<byte> entries, int count)
     {
         var length = entries.Length + Listpack.EmptySize;

@@ -42,7 +42,7 @@ internal static class ListpackEntry
     private const int MaxTwelveBitText = 4095;
     private const int MaxBackLength = 5;
 
-    // The whole size of an entry by its first byte; 0: the length is in further bytes, or it is no entry.
+    // The size of a listpack entry by its first byte; 0 if the length is in further bytes or the byte starts no entry.
     private static readonly byte[] WholeSizes = BuildWholeSizes();
 
     /// <summary>Bytes of a whole entry that holds these bytes, as an integer if they are one.</summary>
@@ -55,7 +55,7 @@ internal static class ListpackEntry
         return size + 1;
     }
 
-    /// <summary>Bytes of a whole entry that holds the element as it is: one of text stays text.</summary>
+    /// <summary>The size in bytes of an element's listpack entry, without converting text to an integer.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Size(Element element)
     {
@@ -69,7 +69,7 @@ internal static class ListpackEntry
         return size + BackLengthSize(size);
     }
 
-    /// <summary>Bytes of the whole entry that starts here.</summary>
+    /// <summary>The size in bytes of the listpack entry that starts at the given byte.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SizeAt(ref readonly byte entry)
     {
@@ -85,7 +85,7 @@ internal static class ListpackEntry
         return last < 0x80 ? last + 1 : LongSizeBefore(in end);
     }
 
-    /// <summary>The element that starts here.</summary>
+    /// <summary>Decodes the listpack entry that starts at the given byte.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Element Read(ref readonly byte entry)
     {
@@ -116,10 +116,7 @@ internal static class ListpackEntry
             : new Element(ReadWideInteger(first, ref data));
     }
 
-    /// <summary>
-    /// Whether the entry that starts here holds these bytes. <paramref name="element"/> is their canonical form, so that an entry and it are both
-    /// integers or both not.
-    /// </summary>
+    /// <summary>Whether a listpack entry equals <paramref name="element"/>, which must be in canonical form, so that both are integers or both are text.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool Matches(ref readonly byte entry, Element element)
     {
@@ -200,7 +197,7 @@ internal static class ListpackEntry
         _ => 9,
     };
 
-    // Redis's limits: it takes a byte more than needed for the largest number of each size.
+    // The size of a listpack entry's trailing length field. As in Redis, the largest number of each size takes one byte more than needed.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int BackLengthSize(long bodySize) => bodySize switch
     {
@@ -283,7 +280,7 @@ internal static class ListpackEntry
                 target[1] = (byte)integer;
                 break;
             default:
-                // F1 to F4 stand for 2, 3, 4 and 8 bytes.
+                // The listpack encodings 0xF1 to 0xF4 mean integers of 2, 3, 4 and 8 bytes.
                 target[0] = (byte)(size == 9 ? Integer64 : Integer16 + size - 3);
                 for (var i = 1; i < size; i++, integer >>= 8)
                 {

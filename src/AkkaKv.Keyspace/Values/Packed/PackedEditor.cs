@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.Packed;
 /// </summary>
 internal readonly ref struct PackedEditor(ValueLocation location)
 {
-    /// <summary>The listpack as it is now.</summary>
+    /// <summary>The current bytes of the listpack being edited.</summary>
     public ReadOnlySpan<byte> Pack => location.Bytes;
 
     /// <summary>Whether the listpack can take this many bytes more.</summary>
@@ -16,7 +16,7 @@ internal readonly ref struct PackedEditor(ValueLocation location)
     public void Insert(int at, Element element) =>
         Listpack.Insert(location.Resize(location.Bytes.Length + ListpackEntry.Size(element)), at, element);
 
-    /// <summary>Inserts an element as the last one.</summary>
+    /// <summary>Appends an element to the listpack.</summary>
     public void Append(Element element) => Insert(location.Bytes.Length - 1, element);
 
     /// <summary>Inserts two elements before the entry or end at an offset: a field and its value, a member and its score.</summary>
@@ -29,10 +29,10 @@ internal readonly ref struct PackedEditor(ValueLocation location)
         Listpack.Insert(buffer, at + firstSize, second);
     }
 
-    /// <summary>Inserts two elements as the last ones.</summary>
+    /// <summary>Appends two elements to the listpack.</summary>
     public void AppendPair(Element first, Element second) => InsertPair(location.Bytes.Length - 1, first, second);
 
-    /// <summary>Replaces the entry at an offset.</summary>
+    /// <summary>Replaces the listpack entry at an offset.</summary>
     public void Replace(int at, Element element)
     {
         var bytes = location.Bytes;

@@ -8,7 +8,7 @@ public static class SetAccess
     /// <summary>Reads the set of an entry from the database or a snapshot.</summary>
     public static SetView ReadSet(this Database database, Entry entry) => new(entry.Block, database.Contents.Hasher);
 
-    /// <summary>Changes the set of an entry of the database.</summary>
+    /// <summary>Opens an entry's set for editing.</summary>
     public static SetEditor EditSet(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>

@@ -34,10 +34,10 @@ public unsafe ref struct SetBuilder
         _bucket->Set(0, AnyTag, block.Address);
     }
 
-    /// <summary>Changes the set.</summary>
+    /// <summary>An editor for the set being built.</summary>
     public readonly SetEditor Editor => new(new ValueLocation(_contents, Slot));
 
-    /// <summary>Reads the set.</summary>
+    /// <summary>A read-only view of the set being built.</summary>
     public readonly SetView View => Editor.View;
 
     private readonly Slot Slot => new(_bucket, 0);

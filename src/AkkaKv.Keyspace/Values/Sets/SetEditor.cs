@@ -13,7 +13,7 @@ public readonly unsafe ref struct SetEditor
     // Whatever set-max-listpack-entries says, a listpack stays below the 65,535 entries that its header can count.
     private const int PackedCountLimit = ushort.MaxValue - 1;
 
-    // Enough for the integers of a listpack at the default limits.
+    // The size of the stack buffer for converting an intset to a listpack; enough at the default limits.
     private const int StackPackMax = 2048;
 
     // An intset must not exceed the maximum value length, regardless of set-max-intset-entries.
@@ -29,7 +29,7 @@ public readonly unsafe ref struct SetEditor
     /// <summary>The set as it is now, valid until the next change.</summary>
     public SetView View => new(_location.Block, _location.Hasher);
 
-    /// <summary>The key's entry as it is now.</summary>
+    /// <summary>The current entry of the set's key.</summary>
     public Entry Entry => _location.Entry;
 
     private SetRoot* Root => (SetRoot*)_location.Address;
@@ -92,7 +92,7 @@ public readonly unsafe ref struct SetEditor
         }
     }
 
-    /// <summary>Removes a member, which may be one of this set. False if there is none.</summary>
+    /// <summary>Removes a member from the set; the argument may point into this set. False if it is not a member.</summary>
     public bool Remove(Element member)
     {
         if (!member.IsInteger)
@@ -114,9 +114,7 @@ public readonly unsafe ref struct SetEditor
         return Remove(member.AsBytes(scratch));
     }
 
-    /// <summary>
-    /// Makes room for this many members that are not all integers, in a set that is empty yet: one that will be large is a table from the start.
-    /// </summary>
+    /// <summary>Reserves room in an empty set for this many members that are not all integers. A set that will be large becomes a hash table at once.</summary>
     public void Reserve(long count)
     {
         if (View.Count > 0)
@@ -146,8 +144,8 @@ public readonly unsafe ref struct SetEditor
     }
 
     /// <summary>Converts the set before this many members are added, as Redis 8 does: by their number, even if few of them turn out to be new.</summary>
-    /// <param name="count">How many will be added.</param>
-    /// <param name="first">The first of them, which decides about an empty set.</param>
+    /// <param name="count">The number of members that will be added to the set.</param>
+    /// <param name="first">The first member to add, which determines the encoding of an empty set.</param>
     public void Expect(long count, ReadOnlySpan<byte> first)
     {
         var staysIntset = View.IsIntset && count <= _location.Limits.SetMaxIntsetEntries;
@@ -165,7 +163,7 @@ public readonly unsafe ref struct SetEditor
         }
     }
 
-    /// <summary>Makes a compact set of integers one that can hold any member.</summary>
+    /// <summary>Converts a compact set of integers to an encoding that can hold any member.</summary>
     public void Expand()
     {
         _location.BeginChange();

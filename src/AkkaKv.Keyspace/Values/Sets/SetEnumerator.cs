@@ -33,7 +33,7 @@ public ref struct SetEnumerator
         _ => new Element(_elements.Current.Key),
     };
 
-    /// <summary>Finds the next member; false at the end.</summary>
+    /// <summary>Advances to the next set member; false at the end.</summary>
     public bool MoveNext()
     {
         _current = _next;

@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Sets;
 
-/// <summary>The operations of sets. Redis 7.0 has no compact set of strings, so one is saved as a hash table, and shown as one at that version.</summary>
+/// <summary>Implements the per-type operations for sets. Redis 7.0 has no compact set of strings, so such a set is saved as a hash table, and reported as one at that version.</summary>
 internal sealed unsafe class SetOperations : TableOperations, ICollectionOperations
 {
     public override DataType Type => DataType.Set;
@@ -105,6 +105,6 @@ internal sealed unsafe class SetOperations : TableOperations, ICollectionOperati
 
     private static SetRoot* RootOf(EntryBlock entry) => (SetRoot*)entry.ValueAddress;
 
-    /// <summary>A view for enumerating, which needs no hasher.</summary>
+    /// <summary>Creates a set view that is only enumerated, and so needs no hash function.</summary>
     private static SetView ViewOf(Entry entry) => new(entry.Block, hasher: null);
 }

@@ -8,16 +8,16 @@ namespace AkkaKv.Keyspace.Values.Sets;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct SetRoot
 {
-    /// <summary>The members.</summary>
+    /// <summary>The hash table of the set's members.</summary>
     public TableRoot Members;
 
     /// <summary>Bytes of the heap that members and table take.</summary>
     public long Bytes;
 
-    /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
+    /// <summary>Frees part of a large set; see <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
     public static bool FreeSome(SetRoot* root, NativeHeap heap, ref int budget) => ElementTable.FreeSome(&root->Members, heap, ref budget);
 
-    /// <summary>See <see cref="Types.IStructureOperations.Copy"/>.</summary>
+    /// <summary>Copies a large set; see <see cref="Types.IStructureOperations.Copy"/>.</summary>
     public static void Copy(SetRoot* source, SetRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         *target = default;

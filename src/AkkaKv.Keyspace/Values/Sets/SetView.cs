@@ -20,7 +20,7 @@ public readonly unsafe ref struct SetView
         _hasher = hasher;
     }
 
-    /// <summary>Number of members.</summary>
+    /// <summary>The number of members in the set.</summary>
     public long Count => _block.Layout switch
     {
         ValueLayout.Integers => Intset.Count(_block.Value),
@@ -34,7 +34,7 @@ public readonly unsafe ref struct SetView
     /// <summary>Whether the set is one compact buffer, of integers or of any members.</summary>
     public bool IsCompact => !_block.IsStructured;
 
-    /// <summary>The integers in Redis's intset format; only if the set is one.</summary>
+    /// <summary>The set's bytes in Redis's intset format. Must only be read if the set is an intset.</summary>
     public ReadOnlySpan<byte> Integers
     {
         get
@@ -48,7 +48,7 @@ public readonly unsafe ref struct SetView
 
     private ElementTable Members => new(&Root->Members, null, _hasher);
 
-    /// <summary>Whether the set has a member.</summary>
+    /// <summary>Whether the set contains the given member.</summary>
     public bool Contains(ReadOnlySpan<byte> member) => _block.Layout switch
     {
         ValueLayout.Integers => CanonicalInteger.TryParse(member, out var integer) && Intset.Contains(_block.Value, integer),
@@ -56,7 +56,7 @@ public readonly unsafe ref struct SetView
         _ => !Members.Find(member).IsNull,
     };
 
-    /// <summary>Whether the set has a member, which may be one of another set.</summary>
+    /// <summary>Whether the set contains the given member, which may come from another set.</summary>
     public bool Contains(Element member)
     {
         if (!member.IsInteger)
@@ -78,7 +78,7 @@ public readonly unsafe ref struct SetView
         return !Members.Find(member.AsBytes(scratch)).IsNull;
     }
 
-    /// <summary>Enumerates all members.</summary>
+    /// <summary>Enumerates all members of the set.</summary>
     public SetEnumerator GetEnumerator() => _block.Layout switch
     {
         ValueLayout.Integers => new SetEnumerator(ValueLayout.Integers, _block.Value),
@@ -87,7 +87,7 @@ public readonly unsafe ref struct SetView
     };
 
     /// <summary>A member at random, each about equally likely; the set must not be empty.</summary>
-    /// <param name="random">64 random bits.</param>
+    /// <param name="random">64 random bits that select the member.</param>
     public Element Random(ulong random)
     {
         switch (_block.Layout)
@@ -135,6 +135,6 @@ public readonly unsafe ref struct SetView
 }
 
 /// <summary>Called with each member that a walk finds. It must not change the database.</summary>
-/// <param name="state">The caller's state.</param>
+/// <param name="state">The state that the caller passed to the iteration.</param>
 /// <param name="member">The member, valid during the call.</param>
 public delegate void SetMemberVisitor<TState>(ref TState state, Element member);

@@ -8,9 +8,9 @@ public readonly ref struct PooledBuffer<T>(int length)
 {
     private readonly T[] _array = ArrayPool<T>.Shared.Rent(length);
 
-    /// <summary>The memory.</summary>
+    /// <summary>The rented working memory, at the requested length.</summary>
     public Span<T> Span => _array.AsSpan(0, length);
 
-    /// <summary>Gives the memory back.</summary>
+    /// <summary>Returns the buffer to the shared pool.</summary>
     public void Dispose() => ArrayPool<T>.Shared.Return(_array);
 }

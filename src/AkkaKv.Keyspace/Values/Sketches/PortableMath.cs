@@ -9,7 +9,7 @@ internal static class PortableMath
     private const double Ln2 = 0.6931471805599453;
     private const double Sqrt2 = 1.4142135623730951;
 
-    // The series runs on at most 0.172, whose higher powers are below the precision of a double.
+    // Coefficients of the logarithm's series. Its argument is at most 0.172, so higher powers are below the precision of a double.
     private static ReadOnlySpan<double> OddReciprocals => [1.0 / 21, 1.0 / 19, 1.0 / 17, 1.0 / 15, 1.0 / 13, 1.0 / 11, 1.0 / 9, 1.0 / 7, 1.0 / 5, 1.0 / 3, 1];
 
     /// <summary>The natural logarithm of a positive, finite number.</summary>
@@ -27,7 +27,7 @@ internal static class PortableMath
         return (exponent * Ln2) + (2 * ratio * series);
     }
 
-    /// <summary>A power of a number between 0 and 1.</summary>
+    /// <summary>Raises a number between 0 and 1 to an integer power.</summary>
     public static double Power(double value, uint exponent)
     {
         var result = 1.0;

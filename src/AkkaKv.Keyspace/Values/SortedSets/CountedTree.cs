@@ -14,17 +14,17 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// </remarks>
 internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
 {
-    // 32 to the 12th power is far more than any memory holds.
+    // The maximum height of the B+ tree. 32 to the 12th power is far more elements than any memory holds.
     private const int MaxHeight = 12;
 
-    // The only leaf of a small tree grows in these steps, each with its header just a slab block (192, 416 and 920 bytes).
+    // The capacities through which the only leaf of a small tree grows. With its header, each exactly fills a slab block (192, 416 and 920 bytes).
     private const int FirstCapacity = 12;
     private const int SecondCapacity = 28;
 
-    /// <summary>Number of elements.</summary>
+    /// <summary>The number of elements in the tree.</summary>
     public long Count => root->Count;
 
-    /// <summary>Number of elements before a bound.</summary>
+    /// <summary>Counts the tree's elements that sort before a bound.</summary>
     public long Rank<TBound>(TBound bound)
         where TBound : struct, ITreeBound, allows ref struct
     {
@@ -68,14 +68,14 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         return new TreeCursor(node, (int)rank);
     }
 
-    /// <summary>Adds a new element.</summary>
+    /// <summary>Inserts a new element into the B+ tree, ordered by score and member.</summary>
     public void Insert(double score, EntryBlock element) =>
         Insert(new ElementBound(score, element.Key, behind: false), new TreeSlot(score, element));
 
     /// <summary>Adds an element that is after all others; nothing is compared.</summary>
     public void Append(double score, EntryBlock element) => Insert(default(EndBound), new TreeSlot(score, element));
 
-    /// <summary>Removes an element that exists.</summary>
+    /// <summary>Removes an existing element from the B+ tree.</summary>
     /// <exception cref="InvalidOperationException">The element is missing: the tree is corrupt.</exception>
     public void Remove(double score, EntryBlock element) => Remove(new RouteToElement(score, element.Key), element);
 
@@ -101,7 +101,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
     /// after that the tree may only be freed further.
     /// </summary>
     /// <param name="budget">How many elements may be freed; reduced by the work done.</param>
-    /// <param name="ownsElements">Whether the elements' blocks are freed, too.</param>
+    /// <param name="ownsElements">Whether the elements' blocks are freed along with the tree's nodes.</param>
     public bool FreeSome(ref int budget, bool ownsElements = true)
     {
         var branches = stackalloc TreeNode*[MaxHeight];
@@ -167,7 +167,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
             node = node->ChildAt(index)->Child;
         }
 
-        // Find the index only now, because making room may run out of memory.
+        // Find the insertion index only after making room, because that step may run out of memory.
         var position = node->Below(bound);
         while (height-- > 0)
         {
@@ -240,7 +240,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         var position = node->Below(bound) - 1;
         Expect(position >= 0 && node->At(position)->Element.Address == element.Address);
 
-        // Branches have a copy of a leaf's first slot.
+        // Parent branches hold a copy of a leaf's first slot, so a change to that slot must update them.
         if (position == 0)
         {
             return false;
@@ -277,7 +277,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         }
     }
 
-    /// <summary>Also checked in release builds: continuing would lose data.</summary>
+    /// <summary>The tree's invariants are also checked in release builds, because continuing would lose data.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Expect(bool condition)
     {

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// <summary>
 /// A large sorted set: a hash table finds an element by its member, a counted tree has them in order. The struct is a stateless handle to a root.
 /// </summary>
-/// <remarks>As with <see cref="ElementTable"/>, one that is only read needs no heap, and one that is only walked no hash function.</remarks>
+/// <remarks>A sorted set that is only read needs no heap, and one that is only enumerated needs no hash function.</remarks>
 internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {
     /// <summary>Frees all but the root, about as many elements as the budget says; true when nothing is left.</summary>
@@ -32,22 +32,21 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
         }
     }
 
-    /// <summary>Number of elements.</summary>
     public long Count => root->Tree.Count;
 
-    /// <summary>The elements in order.</summary>
+    /// <summary>The B+ tree that orders the sorted set's elements by score.</summary>
     public CountedTree Tree => new(&root->Tree, heap!);
 
-    /// <summary>The elements by member.</summary>
+    /// <summary>The hash table that finds the sorted set's elements by member.</summary>
     public HashTable Table => new(&root->Table, heap!, hasher);
 
-    /// <summary>The element of a member, or a null one.</summary>
+    /// <summary>Finds a member's block in the sorted set; a null block if the member is missing.</summary>
     public EntryBlock Find(ReadOnlySpan<byte> member) => Table.Find(member, Table.Hash(member)).Entry;
 
-    /// <summary>An element's score.</summary>
+    /// <summary>Reads the score from a sorted set member's block.</summary>
     public static double ScoreOf(EntryBlock element) => Unsafe.ReadUnaligned<double>(element.ValueAddress);
 
-    /// <summary>Adds a new member.</summary>
+    /// <summary>Adds a new member to the sorted set.</summary>
     public void Add(ReadOnlySpan<byte> member, double score)
     {
         var before = heap!.UsedBytes;
@@ -63,7 +62,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Changes an element's score.</summary>
+    /// <summary>Changes the score of a sorted set member.</summary>
     public void ChangeScore(EntryBlock element, double score)
     {
         Table.BeforeChange(element);
@@ -73,7 +72,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Removes an element.</summary>
+    /// <summary>Removes a member from the sorted set.</summary>
     public void Remove(EntryBlock element)
     {
         var before = heap!.UsedBytes;
@@ -94,7 +93,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Makes room in an empty one for this many elements.</summary>
+    /// <summary>Reserves room for this many elements in an empty sorted set.</summary>
     public void Reserve(long count)
     {
         var before = heap!.UsedBytes;

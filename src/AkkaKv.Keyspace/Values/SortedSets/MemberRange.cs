@@ -20,13 +20,13 @@ public readonly ref struct MemberLimit
         Highest,
     }
 
-    /// <summary>Before every member.</summary>
+    /// <summary>The limit before every sorted set member: <c>-</c> in a lexicographic range.</summary>
     public static MemberLimit Lowest => new(Kind.Lowest, default);
 
-    /// <summary>After every member.</summary>
+    /// <summary>The limit after every sorted set member: <c>+</c> in a lexicographic range.</summary>
     public static MemberLimit Highest => new(Kind.Highest, default);
 
-    /// <summary>At a member, which is part of the range or not.</summary>
+    /// <summary>Creates an inclusive or exclusive lexicographic range limit at a member.</summary>
     public static MemberLimit At(ReadOnlySpan<byte> member, bool excluded) => new(excluded ? Kind.Excluded : Kind.Included, member);
 
     internal bool IsLowest => _kind == Kind.Lowest;
@@ -53,13 +53,13 @@ public readonly ref struct MemberLimit
     }
 }
 
-/// <summary>Members from a least to a greatest one; only of use in a sorted set whose members all have the same score.</summary>
+/// <summary>A lexicographic range of sorted set members. It is meaningful only if all members have the same score.</summary>
 public readonly ref struct MemberRange(MemberLimit min, MemberLimit max)
 {
     private readonly MemberLimit _min = min;
     private readonly MemberLimit _max = max;
 
-    /// <summary>Whether no member can be in it.</summary>
+    /// <summary>Whether the lexicographic range cannot contain any member.</summary>
     public bool IsEmpty
     {
         get

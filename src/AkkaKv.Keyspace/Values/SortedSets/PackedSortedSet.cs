@@ -7,19 +7,19 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// </summary>
 internal static class PackedSortedSet
 {
-    /// <summary>Number of elements.</summary>
+    /// <summary>The number of members in a compact sorted set.</summary>
     public static int Count(ReadOnlySpan<byte> pack) => Listpack.Count(pack) / 2;
 
-    /// <summary>The element of a member, or -1.</summary>
+    /// <summary>Finds a member's offset in a compact sorted set's listpack; -1 if the member is missing.</summary>
     public static int Find(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member) => Listpack.Find(pack, member, Listpack.First(pack), skip: 1);
 
     /// <summary>The offset of the element at an existing rank.</summary>
     public static int At(ReadOnlySpan<byte> pack, int rank) => Listpack.Seek(pack, rank * 2);
 
-    /// <summary>The next element, or -1.</summary>
+    /// <summary>The listpack offset of the next sorted set member; -1 if there is none.</summary>
     public static int Next(ReadOnlySpan<byte> pack, int at) => Listpack.Next(pack, Listpack.Behind(pack, at));
 
-    /// <summary>The previous element, or -1.</summary>
+    /// <summary>The listpack offset of the previous sorted set member; -1 if there is none.</summary>
     public static int Previous(ReadOnlySpan<byte> pack, int at)
     {
         var score = Listpack.Previous(pack, at);
@@ -42,7 +42,7 @@ internal static class PackedSortedSet
         return rank;
     }
 
-    /// <summary>Adds a new member.</summary>
+    /// <summary>Inserts a new member into a compact sorted set, in score order.</summary>
     public static void Add(ValueLocation location, ReadOnlySpan<byte> member, double score)
     {
         Span<byte> scratch = stackalloc byte[ScoreText.MaxLength];

@@ -1,13 +1,13 @@
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>Scores from a least to a greatest one, each part of the range or not.</summary>
-/// <param name="Min">The least score.</param>
-/// <param name="Max">The greatest score.</param>
-/// <param name="WithoutMin">Whether <paramref name="Min"/> itself is outside.</param>
-/// <param name="WithoutMax">Whether <paramref name="Max"/> itself is outside.</param>
+/// <summary>A range of sorted set scores, with inclusive or exclusive ends.</summary>
+/// <param name="Min">The lower end of the score range.</param>
+/// <param name="Max">The upper end of the score range.</param>
+/// <param name="WithoutMin">Whether the score range excludes <paramref name="Min"/>.</param>
+/// <param name="WithoutMax">Whether the score range excludes <paramref name="Max"/>.</param>
 public readonly record struct ScoreRange(double Min, double Max, bool WithoutMin, bool WithoutMax)
 {
-    /// <summary>Whether no score can be in it.</summary>
+    /// <summary>Whether the range cannot contain any score.</summary>
     public bool IsEmpty => Min > Max || (Min == Max && (WithoutMin || WithoutMax));
 
     /// <summary>Whether a score is before the range.</summary>

@@ -2,15 +2,15 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>Sorted sets of a database.</summary>
+/// <summary>Reads, edits and creates a sorted set in a database.</summary>
 public static class SortedSetAccess
 {
-    /// <summary>A key's sorted set for reading.</summary>
+    /// <summary>Opens an entry's sorted set for reading.</summary>
     /// <param name="database">The database that the entry is from.</param>
-    /// <param name="entry">A key that holds a sorted set; one of a snapshot will do.</param>
+    /// <param name="entry">The entry that holds the sorted set; it may come from a snapshot.</param>
     public static SortedSetView ReadSortedSet(this Database database, Entry entry) => new(entry.Block, database.Contents.Heap, database.Contents.Hasher);
 
-    /// <summary>A key's sorted set to be changed.</summary>
+    /// <summary>Opens an entry's sorted set for editing.</summary>
     public static SortedSetEditor EditSortedSet(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty sorted set, which the caller fills or removes.</summary>

@@ -32,10 +32,10 @@ public readonly unsafe ref struct SortedSetBuilder
         _bucket->Set(0, AnyTag, block.Address);
     }
 
-    /// <summary>Changes the sorted set.</summary>
+    /// <summary>An editor for the sorted set being built.</summary>
     public SortedSetEditor Editor => new(new ValueLocation(_contents, Slot));
 
-    /// <summary>Reads the sorted set.</summary>
+    /// <summary>A read-only view of the sorted set being built.</summary>
     public SortedSetView View => Editor.View;
 
     private Slot Slot => new(_bucket, 0);

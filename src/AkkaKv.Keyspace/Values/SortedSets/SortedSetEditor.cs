@@ -37,8 +37,8 @@ public readonly unsafe ref struct SortedSetEditor
     /// <summary>
     /// Adds a new member. A compact sorted set that would exceed the limits becomes a large one, exactly when Redis's would.
     /// </summary>
-    /// <param name="member">The member; not of this sorted set.</param>
-    /// <param name="score">Its score; not NaN.</param>
+    /// <param name="member">The member to add, which must not point into this sorted set.</param>
+    /// <param name="score">The new member's score; not NaN.</param>
     public void Add(ReadOnlySpan<byte> member, double score)
     {
         Debug.Assert(!double.IsNaN(score) && !Find(member).Exists);
@@ -59,9 +59,9 @@ public readonly unsafe ref struct SortedSetEditor
     }
 
     /// <summary>Gives a member that <see cref="Find"/> found another score.</summary>
-    /// <param name="element">The result of <see cref="Find"/>.</param>
-    /// <param name="member">The member; not of this sorted set.</param>
-    /// <param name="score">Its new score; not NaN.</param>
+    /// <param name="element">The member's position, as returned by <see cref="Find"/>.</param>
+    /// <param name="member">The member to update, which must not point into this sorted set.</param>
+    /// <param name="score">The member's new score; not NaN.</param>
     public void ChangeScore(SortedSetElement element, ReadOnlySpan<byte> member, double score)
     {
         Debug.Assert(element.Exists && !double.IsNaN(score));
@@ -230,7 +230,7 @@ public readonly struct SortedSetElement
         Exists = true;
     }
 
-    /// <summary>Whether there is such a member.</summary>
+    /// <summary>Whether the member was found in the sorted set.</summary>
     public bool Exists { get; }
 
     /// <summary>The member's score.</summary>

@@ -10,10 +10,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>The operations of sorted sets.</summary>
+/// <summary>Implements the per-type operations, such as saving and freeing, for sorted sets.</summary>
 internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionOperations
 {
-    // Enough for any double with 17 digits.
+    // A buffer size that fits any score formatted with 17 digits.
     private const int ScoreLengthMax = 32;
 
     public override DataType Type => DataType.ZSet;
@@ -39,7 +39,7 @@ internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionO
 
     public override TableRoot* TableOf(EntryBlock entry) => &RootOf(entry)->Table;
 
-    /// <summary>No element can move, because the tree also points to the members.</summary>
+    /// <summary>Compaction cannot move a sorted set's members, because the tree also points to them.</summary>
     public override TableRoot* MovableElementsOf(EntryBlock entry) => null;
 
     public override byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.SortedSet2;
@@ -122,7 +122,7 @@ internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionO
 
     private static SortedSetRoot* RootOf(EntryBlock entry) => (SortedSetRoot*)entry.ValueAddress;
 
-    /// <summary>A view for enumerating, which needs neither hasher nor heap.</summary>
+    /// <summary>Creates a sorted set view that is only enumerated, and so needs neither hash function nor heap.</summary>
     private static SortedSetView ViewOf(Entry entry) => new(entry.Block, heap: null, hasher: null);
 
     private static double ScoreOf(Entry element) => BinaryPrimitives.ReadDoubleLittleEndian(element.Block.Value);

@@ -10,7 +10,7 @@ internal struct SortedSetRoot
     /// <summary>The elements by member: blocks whose key is the member and whose value is the score, 8 bytes.</summary>
     public TableRoot Table;
 
-    /// <summary>The elements in score order.</summary>
+    /// <summary>The B+ tree of the sorted set's elements, in score order.</summary>
     public TreeRoot Tree;
 
     /// <summary>Bytes of native memory that elements, table and tree take.</summary>

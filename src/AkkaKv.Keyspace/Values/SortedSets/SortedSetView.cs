@@ -27,7 +27,7 @@ public readonly unsafe ref struct SortedSetView
         }
     }
 
-    /// <summary>Number of elements.</summary>
+    /// <summary>The number of members in the sorted set.</summary>
     public long Count => _isLarge ? _large.Count : PackedSortedSet.Count(_pack);
 
     /// <summary>The listpack of a compact sorted set, empty for a large one.</summary>
@@ -74,7 +74,7 @@ public readonly unsafe ref struct SortedSetView
             : new SortedSetWalk(_pack, PackedSortedSet.At(_pack, (int)rank), count, downwards);
     }
 
-    /// <summary>All elements, the lowest first.</summary>
+    /// <summary>Enumerates the sorted set's members, lowest score first.</summary>
     public SortedSetWalk GetEnumerator() => Walk(0, long.MaxValue, downwards: false);
 
     /// <summary>The elements whose score is in a range: the rank of the first one, and how many.</summary>
@@ -194,12 +194,12 @@ public readonly unsafe ref struct SortedSetView
 }
 
 /// <summary>A run of consecutive elements: the lowest rank and the count.</summary>
-/// <param name="First">The rank of the lowest one.</param>
-/// <param name="Count">How many there are.</param>
+/// <param name="First">The rank of the range's lowest element.</param>
+/// <param name="Count">The number of elements in the rank range.</param>
 public readonly record struct RankRange(long First, long Count);
 
 /// <summary>Called with elements of a sorted set. It must not change the database.</summary>
-/// <param name="state">The caller's state.</param>
+/// <param name="state">The state that the caller passed to the iteration.</param>
 /// <param name="member">The member, valid during the call.</param>
-/// <param name="score">Its score.</param>
+/// <param name="score">The sorted set member's score.</param>
 public delegate void SortedSetVisitor<TState>(ref TState state, Element member, double score);

@@ -27,7 +27,7 @@ public ref struct SortedSetWalk
         _downwards = downwards;
     }
 
-    /// <summary>The member.</summary>
+    /// <summary>The sorted set member at the enumerator's position.</summary>
     public readonly Element Member => _isLarge ? new Element(_cursor.Element.Key) : PackedSortedSet.MemberAt(_pack, _at);
 
     /// <summary>The member's score.</summary>
@@ -36,7 +36,7 @@ public ref struct SortedSetWalk
     /// <summary>The enumerator itself, positioned at the current element.</summary>
     public readonly SortedSetWalk Current => this;
 
-    /// <summary>To the next element; the first call is for the first one. False if there is none left.</summary>
+    /// <summary>Advances to the next sorted set member; false at the end.</summary>
     public bool MoveNext()
     {
         if (_left <= 0)

@@ -14,7 +14,7 @@ internal static unsafe class TreeBalance
         Debug.Assert(!parent->IsFull && child->IsFull);
         if (index == parent->Count - 1 && bound.Follows(child->At(child->Count - 1)))
         {
-            // An append is probably one of many, so leave the old node full.
+            // An append to the tree is probably one of many, so the split leaves the old node full.
             Split(parent, index, child->Count - 1, heap);
         }
         else if (index == 0 && !bound.Follows(child->At(0)))
@@ -67,7 +67,7 @@ internal static unsafe class TreeBalance
         second->Free(heap);
     }
 
-    /// <summary>Takes branches with a single child off the top.</summary>
+    /// <summary>Lowers the tree by removing root branches that have a single child.</summary>
     public static void LowerTop(TreeRoot* root, NativeHeap heap)
     {
         while (!root->Top->IsLeaf && root->Top->Count == 1)

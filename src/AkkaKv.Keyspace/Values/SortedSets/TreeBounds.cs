@@ -29,7 +29,7 @@ internal readonly unsafe ref struct ElementBound(double score, ReadOnlySpan<byte
         slot->Score < _score || (slot->Score == _score && slot->Member.SequenceCompareTo(_member) < _limit);
 }
 
-/// <summary>Before or after all elements of a score.</summary>
+/// <summary>A boundary just before or after all elements with a given score.</summary>
 internal readonly unsafe struct ScoreBound(double score, bool behind) : ITreeBound
 {
     public bool TryGetScore(out double boundScore)
@@ -41,7 +41,7 @@ internal readonly unsafe struct ScoreBound(double score, bool behind) : ITreeBou
     public bool Follows(TreeSlot* slot) => slot->Score < score || (behind && slot->Score == score);
 }
 
-/// <summary>Before or after a member, in a tree whose elements all have the same score.</summary>
+/// <summary>A boundary just before or after a member, in a tree whose elements all have the same score.</summary>
 internal readonly unsafe ref struct MemberBound(ReadOnlySpan<byte> member, bool behind) : ITreeBound
 {
     private readonly ReadOnlySpan<byte> _member = member;

@@ -15,7 +15,7 @@ internal unsafe struct TreeCursor
         _index = index;
     }
 
-    /// <summary>Whether there is an element.</summary>
+    /// <summary>Whether the cursor is at an element of the tree.</summary>
     public readonly bool Exists => _leaf != null;
 
     public readonly double Score => _leaf->At(_index)->Score;

@@ -16,17 +16,17 @@ internal unsafe struct TreeNode
     /// <summary>Slots of a leaf that is not the only node: with the header exactly a slab block of 920 bytes.</summary>
     public const int LeafCapacity = 64;
 
-    /// <summary>Children of a branch: the same block.</summary>
+    /// <summary>The most children of a branch, which then fills the same 920-byte slab block as a leaf.</summary>
     public const int BranchCapacity = 32;
 
     private const int HeaderSize = 24;
     private const int FullSize = HeaderSize + (LeafCapacity * TreeSlot.Size);
     private const int CacheLineSize = 64;
 
-    /// <summary>The leaf before this one.</summary>
+    /// <summary>The previous leaf of the B+ tree.</summary>
     public TreeNode* Previous;
 
-    /// <summary>The leaf after this one.</summary>
+    /// <summary>The next leaf of the B+ tree.</summary>
     public TreeNode* Next;
 
     private ushort _count;
@@ -34,10 +34,10 @@ internal unsafe struct TreeNode
     private byte _slotSize;
     private byte _sizeClass;
 
-    /// <summary>Number of slots in use.</summary>
+    /// <summary>The number of the tree node's slots that are in use.</summary>
     public readonly int Count => _count;
 
-    /// <summary>Number of slots.</summary>
+    /// <summary>The number of slots that fit into the tree node.</summary>
     public readonly int Capacity => _capacity;
 
     public readonly bool IsFull => _count == _capacity;
@@ -56,7 +56,7 @@ internal unsafe struct TreeNode
     /// <summary>Frees the node, but nothing below it.</summary>
     public void Free(NativeHeap heap) => heap.Free((byte*)Unsafe.AsPointer(ref this), _sizeClass);
 
-    /// <summary>A slot; in a branch the first element below a child.</summary>
+    /// <summary>Gets a slot of the tree node. In a branch, the slot holds the first element of a child's subtree.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public TreeSlot* At(int index)
     {
@@ -64,7 +64,7 @@ internal unsafe struct TreeNode
         return (TreeSlot*)(Slots + (index * _slotSize));
     }
 
-    /// <summary>A child of a branch.</summary>
+    /// <summary>Gets a branch node's slot for the child at an index.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public BranchSlot* ChildAt(int index)
     {
@@ -72,7 +72,7 @@ internal unsafe struct TreeNode
         return (BranchSlot*)(Slots + (index * BranchSlot.Size));
     }
 
-    /// <summary>Number of slots before a bound.</summary>
+    /// <summary>Counts the tree node's slots that sort before a bound.</summary>
     public int Below<TBound>(TBound bound, int from = 0)
         where TBound : struct, ITreeBound, allows ref struct
     {
@@ -135,7 +135,7 @@ internal unsafe struct TreeNode
         *ChildAt(index) = slot;
     }
 
-    /// <summary>Takes a slot out.</summary>
+    /// <summary>Removes a slot from the tree node.</summary>
     public void Remove(int index) => Close(index, 1);
 
     /// <summary>Number of elements in or below a run of slots.</summary>
@@ -166,7 +166,7 @@ internal unsafe struct TreeNode
         return moved;
     }
 
-    /// <summary>Puts this leaf after another one.</summary>
+    /// <summary>Links this leaf into the tree's list of leaves, after the given leaf.</summary>
     public void LinkBehind(TreeNode* leaf)
     {
         var self = (TreeNode*)Unsafe.AsPointer(ref this);

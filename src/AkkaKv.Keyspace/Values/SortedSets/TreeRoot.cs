@@ -9,6 +9,6 @@ internal unsafe struct TreeRoot
     /// <summary>The topmost node, a leaf or a branch; null if there is no element.</summary>
     public TreeNode* Top;
 
-    /// <summary>Number of elements.</summary>
+    /// <summary>The number of elements in the tree.</summary>
     public long Count;
 }

@@ -3,10 +3,10 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// <summary>The path from a tree's root to an element that is to be removed.</summary>
 internal unsafe interface ITreeRoute
 {
-    /// <summary>The index of the child on the path.</summary>
+    /// <summary>The index of the branch's child that leads to the element to remove.</summary>
     int ChildOf(TreeNode* branch);
 
-    /// <summary>Descends into that child.</summary>
+    /// <summary>Descends into a branch's child on the path to the element.</summary>
     void Enter(TreeNode* branch, int child);
 
     /// <summary>The element's index in the final leaf.</summary>

@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 [StructLayout(LayoutKind.Sequential, Pack = 2)]
 internal unsafe struct TreeSlot
 {
-    /// <summary>Bytes of a slot.</summary>
+    /// <summary>The size in bytes of a slot in a B+ tree leaf.</summary>
     public const int Size = 14;
 
     public double Score;
@@ -25,10 +25,10 @@ internal unsafe struct TreeSlot
         _elementHigh = (ushort)((ulong)element.Address >> 32);
     }
 
-    /// <summary>The block whose key is the member.</summary>
+    /// <summary>The memory block that stores the sorted set member as its key.</summary>
     public readonly EntryBlock Element => new((byte*)(((nuint)_elementHigh << 32) | _elementLow));
 
-    /// <summary>The member.</summary>
+    /// <summary>The sorted set member that the slot refers to.</summary>
     public readonly ReadOnlySpan<byte> Member => Element.Key;
 }
 
@@ -39,7 +39,7 @@ internal unsafe struct TreeSlot
 [StructLayout(LayoutKind.Sequential, Pack = 2)]
 internal unsafe struct BranchSlot
 {
-    /// <summary>Bytes of a slot.</summary>
+    /// <summary>The size in bytes of a slot in a B+ tree branch.</summary>
     public const int Size = 28;
 
     public TreeSlot Least;

@@ -22,10 +22,10 @@ internal unsafe struct GroupState
     /// <summary>The pending entries that no consumer has (XNACK), by <see cref="PendingState.TimeKey"/>: in the order of their release.</summary>
     public IdTreeRoot Nacked;
 
-    /// <summary>The other pending entries by <see cref="PendingState.TimeKey"/>, if <see cref="IsOrderedByTime"/>.</summary>
+    /// <summary>The pending entries that have a consumer, by <see cref="PendingState.TimeKey"/>. Maintained only if <see cref="IsOrderedByTime"/>.</summary>
     public IdTreeRoot ByTime;
 
-    /// <summary>The next <see cref="PendingState.Serial"/>.</summary>
+    /// <summary>The <see cref="PendingState.Serial"/> for the group's next delivery or release.</summary>
     public ulong NextSerial;
 
     /// <summary>The consumers by name: a <see cref="ConsumerState"/> each.</summary>
@@ -39,7 +39,7 @@ internal unsafe struct GroupState
 
     public static GroupState* Of(EntryBlock element) => (GroupState*)element.ValueAddress;
 
-    /// <summary>Adds a new group.</summary>
+    /// <summary>Adds a new consumer group to a stream's table of groups.</summary>
     public static EntryBlock Create(TableRoot* groups, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
     {
         var state = default(GroupState);
@@ -83,7 +83,7 @@ internal unsafe struct GroupState
         element.FreeBlocks(heap);
     }
 
-    /// <summary>Adds a copy of a group.</summary>
+    /// <summary>Copies a consumer group into a stream's table of groups.</summary>
     public static void Copy(EntryBlock source, TableRoot* groups, NativeHeap heap, KeyHasher hasher)
     {
         var from = Of(source);
@@ -147,7 +147,7 @@ internal unsafe struct ConsumerState
     /// <summary>When the consumer was last seen, Unix milliseconds.</summary>
     public long SeenAtMs;
 
-    /// <summary>When it last got an entry to acknowledge, Unix milliseconds, or <see cref="StreamConsumer.NeverActive"/>.</summary>
+    /// <summary>When the consumer last received an entry to acknowledge, Unix milliseconds, or <see cref="StreamConsumer.NeverActive"/>.</summary>
     public long ActiveAtMs;
 
     /// <summary>The consumer's pending entries, which share their <see cref="PendingState"/>s with the group.</summary>
@@ -155,7 +155,7 @@ internal unsafe struct ConsumerState
 
     public static ConsumerState* Of(EntryBlock element) => (ConsumerState*)element.ValueAddress;
 
-    /// <summary>Adds a new consumer.</summary>
+    /// <summary>Adds a new consumer to a group's table of consumers.</summary>
     public static EntryBlock Create(TableRoot* consumers, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
     {
         var state = default(ConsumerState);
@@ -169,19 +169,19 @@ internal unsafe struct ConsumerState
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct PendingState
 {
-    /// <summary>The entry's id.</summary>
+    /// <summary>The id of the pending stream entry.</summary>
     public StreamId Id;
 
     /// <summary>Orders the deliveries and releases of a group within a millisecond.</summary>
     public ulong Serial;
 
-    /// <summary>When it was last delivered, Unix milliseconds.</summary>
+    /// <summary>When the pending entry was last delivered, Unix milliseconds.</summary>
     public long DeliveredAtMs;
 
-    /// <summary>How often it was delivered.</summary>
+    /// <summary>How often the pending entry was delivered.</summary>
     public long Deliveries;
 
-    /// <summary>The element of the consumer that it was delivered to; null if it is nacked.</summary>
+    /// <summary>The block of the consumer that received the pending entry; null if XNACK has released the entry.</summary>
     public byte* Consumer;
 
     /// <summary>The delivery's key in the group's time-ordered trees.</summary>

@@ -1,14 +1,14 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>The fields and values of an entry that is added, wherever they are.</summary>
+/// <summary>Supplies the fields and values of a stream entry that is being added.</summary>
 public interface IStreamFields
 {
-    /// <summary>Number of fields.</summary>
+    /// <summary>The number of fields of the new stream entry.</summary>
     int Count { get; }
 
-    /// <summary>A field by its number.</summary>
+    /// <summary>The name of the new stream entry's field at an index.</summary>
     ReadOnlySpan<byte> Field(int index);
 
-    /// <summary>A field's value by the field's number.</summary>
+    /// <summary>The value of the new stream entry's field at an index.</summary>
     ReadOnlySpan<byte> Value(int index);
 }

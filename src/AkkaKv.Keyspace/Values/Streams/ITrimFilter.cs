@@ -3,19 +3,19 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>What happens to an entry that a trim would remove.</summary>
 public enum TrimDecision
 {
-    /// <summary>The entry is removed.</summary>
+    /// <summary>The trim removes the stream entry.</summary>
     Remove,
 
-    /// <summary>The entry is kept.</summary>
+    /// <summary>The trim keeps the stream entry and continues.</summary>
     Keep,
 
-    /// <summary>The entry and all later ones are kept.</summary>
+    /// <summary>The trim stops, keeping this stream entry and all later ones.</summary>
     Stop,
 }
 
 /// <summary>Decides about each entry that a trim would remove.</summary>
 public interface ITrimFilter
 {
-    /// <summary>Called in the order of ids. May change the stream's groups, but not its entries.</summary>
+    /// <summary>Decides whether a trim removes a stream entry. Called in id order; may change the stream's groups, but not its entries.</summary>
     TrimDecision Decide(StreamId id);
 }

@@ -16,22 +16,22 @@ internal unsafe struct IdTreeRoot
 /// A B+ tree in native memory from stream ids to addresses. It indexes a stream's nodes and the pending entries of groups and consumers. Ascending ids fill the
 /// nodes completely; an underfull node is merged with a sibling. The tree does not own the addressed memory.
 /// </summary>
-/// <param name="root">The tree's state.</param>
-/// <param name="heap">The heap that holds its nodes; may be null for one that is only read.</param>
+/// <param name="root">The root of the stream id tree.</param>
+/// <param name="heap">The heap that holds the tree's nodes; may be null if the tree is only read.</param>
 internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
 {
-    // 8 ids at least in every node but the last ones: more levels than any memory holds.
+    // The maximum height of the id tree. With at least 8 ids in every node but the last ones, this is more levels than any memory holds.
     private const int MaxHeight = 24;
     private const int ScarceCount = IdTreeNode.MaxCapacity / 4;
     private const int JoinedCount = IdTreeNode.MaxCapacity * 3 / 4;
 
-    /// <summary>Number of ids.</summary>
+    /// <summary>The number of stream ids in the tree.</summary>
     public long Count => root->Count;
 
-    /// <summary>The smallest id.</summary>
+    /// <summary>A cursor at the smallest stream id in the tree.</summary>
     public IdTreeCursor First => root->Top == null ? default : new IdTreeCursor(Edge(last: false), 0);
 
-    /// <summary>The largest id.</summary>
+    /// <summary>A cursor at the largest stream id in the tree.</summary>
     public IdTreeCursor Last
     {
         get
@@ -46,14 +46,14 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         }
     }
 
-    /// <summary>Finds an id.</summary>
+    /// <summary>Finds a stream id in the tree, and returns a cursor at it.</summary>
     public IdTreeCursor Find(StreamId id)
     {
         var position = Seek(id);
         return position.Exists && position.Id == id ? position : default;
     }
 
-    /// <summary>The smallest id that is at least this one.</summary>
+    /// <summary>Finds the smallest stream id in the tree that is at least the given id.</summary>
     public IdTreeCursor Seek(StreamId id)
     {
         if (root->Top == null)
@@ -68,14 +68,14 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
             : new IdTreeCursor(leaf->Next, 0);
     }
 
-    /// <summary>The largest id that is at most this one.</summary>
+    /// <summary>Finds the largest stream id in the tree that is at most the given id.</summary>
     public IdTreeCursor SeekBack(StreamId id)
     {
         var position = Seek(id);
         return !position.Exists ? Last : position.Id == id ? position : position.Previous;
     }
 
-    /// <summary>Adds a new id.</summary>
+    /// <summary>Inserts a new stream id with its value into the tree.</summary>
     public void Insert(StreamId id, byte* value)
     {
         Debug.Assert(!Find(id).Exists);
@@ -105,7 +105,7 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         InsertAt(leaf, IdTreeNode.CountBelow(leaf, id), id, (nint)value, branches, indexes, height);
     }
 
-    /// <summary>Removes an id. False if it is not there.</summary>
+    /// <summary>Removes a stream id from the tree. False if the id is not there.</summary>
     public bool Remove(StreamId id)
     {
         if (root->Top == null)
@@ -143,7 +143,7 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
     {
         while (node->IsFull)
         {
-            // At the end of the tree the full node stays full.
+            // When an id is appended at the end of the tree, the split leaves the old node full.
             var right = IdTreeNode.Create(heap!, node->Level);
             var kept = index == node->Count ? node->Count : node->Count / 2;
             IdTreeNode.Move(node, kept, right, node->Count - kept);
@@ -180,7 +180,7 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         IdTreeNode.Insert(node, index, id, value);
     }
 
-    /// <summary>Joins a child that has become scarce with a neighbour, or takes an empty one out. False if neither is possible.</summary>
+    /// <summary>Merges an underfull child node with a neighbour, or removes an empty child. False if neither is possible.</summary>
     private bool TryJoin(IdTreeNode* branch, int index)
     {
         var child = ChildAt(branch, index);

@@ -14,12 +14,12 @@ internal readonly unsafe struct IdTreeCursor(IdTreeNode* leaf, int index)
         set => IdTreeNode.Values(leaf)[index] = (nint)value;
     }
 
-    /// <summary>The next larger id.</summary>
+    /// <summary>A cursor at the next larger stream id in the tree.</summary>
     public IdTreeCursor Next => index + 1 < leaf->Count ? new IdTreeCursor(leaf, index + 1)
         : leaf->Next == null ? default
         : new IdTreeCursor(leaf->Next, 0);
 
-    /// <summary>The next smaller id.</summary>
+    /// <summary>A cursor at the next smaller stream id in the tree.</summary>
     public IdTreeCursor Previous => index > 0 ? new IdTreeCursor(leaf, index - 1)
         : leaf->Previous == null ? default
         : new IdTreeCursor(leaf->Previous, leaf->Previous->Count - 1);

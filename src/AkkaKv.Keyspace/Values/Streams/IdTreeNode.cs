@@ -11,27 +11,27 @@ namespace AkkaKv.Keyspace.Values.Streams;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdTreeNode
 {
-    /// <summary>Ids of a node, but for the first leaf of a small tree.</summary>
+    /// <summary>How many ids fit into a tree node. Only the single leaf of a small tree has less room.</summary>
     public const int MaxCapacity = 32;
 
     private const int FirstCapacity = 4;
     private const int SecondCapacity = 12;
 
-    /// <summary>The leaves before and after this one.</summary>
+    /// <summary>The previous and the next leaf of the id tree.</summary>
     public IdTreeNode* Previous;
     public IdTreeNode* Next;
 
     public ushort Count;
     public ushort Capacity;
 
-    /// <summary>0 in a leaf, otherwise one more than in the children.</summary>
+    /// <summary>The node's height in the tree: 0 for a leaf, otherwise one more than its children's.</summary>
     public byte Level;
 
     public byte SizeClass;
 
     public readonly bool IsFull => Count == Capacity;
 
-    /// <summary>Makes an empty node.</summary>
+    /// <summary>Allocates an empty node of the id tree.</summary>
     public static IdTreeNode* Create(NativeHeap heap, int level, int capacity = MaxCapacity)
     {
         var node = (IdTreeNode*)heap.Allocate(sizeof(IdTreeNode) + (capacity * (sizeof(StreamId) + sizeof(nint))), out var sizeClass);
@@ -42,7 +42,7 @@ internal unsafe struct IdTreeNode
     /// <summary>Makes the only leaf of a small tree.</summary>
     public static IdTreeNode* CreateFirst(NativeHeap heap) => Create(heap, 0, FirstCapacity);
 
-    /// <summary>A larger leaf instead of the only one, which is freed.</summary>
+    /// <summary>Replaces the only leaf of a small tree with a larger one, and frees the old leaf.</summary>
     public static IdTreeNode* Enlarge(IdTreeNode* leaf, NativeHeap heap)
     {
         Debug.Assert(leaf->Level == 0 && leaf->Capacity < MaxCapacity && leaf->Next == null && leaf->Previous == null);
@@ -58,14 +58,14 @@ internal unsafe struct IdTreeNode
 
     public static nint* Values(IdTreeNode* node) => (nint*)(Ids(node) + node->Capacity);
 
-    /// <summary>Number of ids less than this one.</summary>
+    /// <summary>Counts the node's stream ids that are less than the given id.</summary>
     public static int CountBelow(IdTreeNode* node, StreamId id)
     {
         var ids = Ids(node);
         var low = 0;
         var high = (int)node->Count;
 
-        // Most ids are added at the end.
+        // Most stream ids are added at the end, so check the node's last id first.
         if (high > 0 && ids[high - 1] < id)
         {
             return high;
@@ -108,7 +108,7 @@ internal unsafe struct IdTreeNode
         node->Count++;
     }
 
-    /// <summary>Takes an id out.</summary>
+    /// <summary>Removes the stream id at an index from the node.</summary>
     public static void Remove(IdTreeNode* node, int index)
     {
         var ids = Ids(node);

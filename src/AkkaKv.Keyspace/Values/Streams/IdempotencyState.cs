@@ -3,13 +3,13 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>A stream's limits and counters for idempotent XADD. All zero for a stream that has never used it.</summary>
 /// <param name="DurationSeconds">How long an idempotent id is kept, counted from the time in its entry's id; 0 if the server's setting applies.</param>
 /// <param name="MaxSize">How many ids are kept for each producer; 0 if the server's setting applies.</param>
-/// <param name="ProducerCount">Producers that have ids.</param>
-/// <param name="IdCount">Ids of all producers.</param>
-/// <param name="Added">Ids that were ever recorded.</param>
-/// <param name="Duplicates">Requests that were recognized as retries.</param>
+/// <param name="ProducerCount">The number of the stream's producers that have idempotent ids.</param>
+/// <param name="IdCount">The number of idempotent ids of all the stream's producers.</param>
+/// <param name="Added">The number of idempotent ids ever recorded in the stream.</param>
+/// <param name="Duplicates">The number of XADD requests that were recognized as retries.</param>
 public readonly record struct IdempotencyState(int DurationSeconds, int MaxSize, long ProducerCount, long IdCount, long Added, long Duplicates)
 {
-    /// <summary>Redis's default of both limits.</summary>
+    /// <summary>Redis's default for both idempotency limits: the duration in seconds and the ids per producer.</summary>
     public const int DefaultLimit = 100;
 
     /// <summary>The largest <see cref="DurationSeconds"/>.</summary>
@@ -18,7 +18,7 @@ public readonly record struct IdempotencyState(int DurationSeconds, int MaxSize,
     /// <summary>The largest <see cref="MaxSize"/>.</summary>
     public const int SizeLimit = 10_000;
 
-    /// <summary>Whether the stream has limits of its own.</summary>
+    /// <summary>Whether the stream has its own idempotency limits instead of the server's.</summary>
     public bool HasLimits => MaxSize > 0;
 
     /// <summary>Whether a copy without this state would answer an XADD differently. The counters alone do not justify a newer RDB type.</summary>

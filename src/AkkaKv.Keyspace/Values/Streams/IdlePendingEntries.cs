@@ -22,7 +22,7 @@ public unsafe struct IdlePendingEntries
     /// <summary>The entry at the enumerator's position.</summary>
     public PendingEntry Current { get; private set; }
 
-    /// <summary>Finds the next entry; false at the end.</summary>
+    /// <summary>Advances to the next pending entry; false at the end.</summary>
     public bool MoveNext()
     {
         var position = _isPastNacked ? default : new IdTree(&_group->Nacked, null).Seek(_next);

@@ -8,13 +8,13 @@ namespace AkkaKv.Keyspace.Values.Streams;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ProducerState
 {
-    /// <summary>The ids: an <see cref="IdempotentIdState"/> each.</summary>
+    /// <summary>The table of the producer's idempotent ids, each with an <see cref="IdempotentIdState"/>.</summary>
     public TableRoot Ids;
 
-    /// <summary>The element of the id that was recorded first.</summary>
+    /// <summary>The block of the producer's oldest idempotent id.</summary>
     public byte* Oldest;
 
-    /// <summary>The element of the id that was recorded last.</summary>
+    /// <summary>The block of the producer's newest idempotent id.</summary>
     public byte* Newest;
 
     /// <summary>
@@ -32,7 +32,7 @@ internal unsafe struct ProducerState
         return element;
     }
 
-    /// <summary>Makes a copy that is in no table.</summary>
+    /// <summary>Copies a stream producer with its ids, without adding the copy to a table.</summary>
     public static EntryBlock Copy(EntryBlock source, NativeHeap heap, KeyHasher hasher)
     {
         var copy = Create(heap, source.Key, Of(source)->ExpiryKey);
@@ -44,7 +44,7 @@ internal unsafe struct ProducerState
         return copy;
     }
 
-    /// <summary>Adds a new id.</summary>
+    /// <summary>Records a new idempotent id as the producer's newest.</summary>
     public static void Append(ProducerState* producer, ReadOnlySpan<byte> name, StreamId entryId, NativeHeap heap, KeyHasher hasher)
     {
         var element = EntryBlock.Create(heap, name, sizeof(IdempotentIdState), sizeof(IdempotentIdState), expirySpace: false);
@@ -64,7 +64,7 @@ internal unsafe struct ProducerState
         producer->Newest = element.Address;
     }
 
-    /// <summary>Removes an id. Takes constant time for the oldest, which it almost always is.</summary>
+    /// <summary>Removes one of a producer's idempotent ids. Takes constant time for the oldest id, which is the usual case.</summary>
     public static void Remove(ProducerState* producer, byte* element, NativeHeap heap, KeyHasher hasher)
     {
         byte* previous = null;
@@ -91,7 +91,7 @@ internal unsafe struct ProducerState
         new ElementTable(&producer->Ids, heap, hasher).Remove(new EntryBlock(element).Key);
     }
 
-    /// <summary>Frees all ids with their table.</summary>
+    /// <summary>Frees all of a producer's idempotent ids and their table.</summary>
     public static void FreeIds(EntryBlock element, NativeHeap heap)
     {
         var unlimited = int.MaxValue;
@@ -103,7 +103,7 @@ internal unsafe struct ProducerState
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdempotentIdState
 {
-    /// <summary>The entry that was added with the id.</summary>
+    /// <summary>The id of the stream entry that was added with this idempotent id.</summary>
     public StreamId EntryId;
 
     /// <summary>The element of the producer's next newer id, or null.</summary>

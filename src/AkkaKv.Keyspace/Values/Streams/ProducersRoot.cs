@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.Streams;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ProducersRoot
 {
-    // Later than any clock, and exact as a score.
+    // The cap on the expiry time of idempotent ids: later than any clock, and exactly representable as a score.
     private const ulong LatestMs = 1UL << 52;
 
     /// <summary>The producers by name: a <see cref="ProducerState"/> each. Each has at least one id.</summary>
@@ -17,7 +17,7 @@ internal unsafe struct ProducersRoot
     /// <summary>The producers' elements by <see cref="ProducerState.ExpiryKey"/>.</summary>
     public IdTreeRoot ByExpiry;
 
-    /// <summary>Makes expiry keys unique.</summary>
+    /// <summary>The next serial number, which makes the producers' expiry keys unique.</summary>
     public ulong NextSerial;
 
     public long IdCount;
@@ -57,7 +57,7 @@ internal unsafe struct ProducersRoot
         return root;
     }
 
-    /// <summary>Adds a new producer.</summary>
+    /// <summary>Adds a new producer to the stream's idempotency state.</summary>
     public static void Insert(ProducersRoot* root, EntryBlock producer, NativeHeap heap, KeyHasher hasher)
     {
         var table = new HashTable(&root->Producers, heap, hasher);

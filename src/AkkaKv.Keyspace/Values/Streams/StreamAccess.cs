@@ -3,13 +3,13 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>Reads, edits and creates a stream in a database.</summary>
 public static class StreamAccess
 {
-    // Some tens of microseconds of work.
+    // How many idempotent ids expire in one step, which takes some tens of microseconds.
     private const int IdsExpiredAtOnce = 200;
 
     /// <summary>Reads the stream of an entry from the database or a snapshot.</summary>
     public static StreamView ReadStream(this Database database, Entry entry) => new(entry.Block, database.Contents.Hasher);
 
-    /// <summary>Changes the stream of an entry of the database.</summary>
+    /// <summary>Opens an entry's stream for editing.</summary>
     public static StreamEditor EditStream(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Removes some expired idempotent ids. False if none were due.</summary>

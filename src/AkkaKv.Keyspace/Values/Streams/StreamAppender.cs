@@ -9,7 +9,7 @@ internal static unsafe class StreamAppender
     /// <summary>Redis adds no entry whose fields and values together have more bytes.</summary>
     public const long MaxEntrySize = 1 << 30;
 
-    // Integers of an entry beside its fields: flags, id, number of fields, number of elements; and the master entry's count, which may become longer.
+    // The most bytes for a stream entry's bookkeeping integers: flags, id, field count and element count, plus the master entry's count, which may become longer.
     private const int IntegersSize = 6 * ListpackEntry.MaxIntegerSize;
 
     public static void Append<TFields>(IdTree nodes, NativeHeap heap, EncodingLimits limits, StreamId id, in TFields fields)
@@ -44,7 +44,7 @@ internal static unsafe class StreamAppender
         WriteEntry(new StreamBlock(last.Value).Buffer, last.Id, id, fields, hasMasterFields);
     }
 
-    /// <summary>Bytes of all fields and values.</summary>
+    /// <summary>The total size of a stream entry's field names and values, in bytes.</summary>
     public static long TextSize<TFields>(in TFields fields)
         where TFields : IStreamFields, allows ref struct
     {

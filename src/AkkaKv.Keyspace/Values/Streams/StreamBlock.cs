@@ -16,17 +16,17 @@ internal readonly unsafe struct StreamBlock(byte* block)
 
     public byte* Address => block;
 
-    /// <summary>One bit for each snapshot of the database; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
+    /// <summary>The stream node's visited marks, one bit for each running snapshot; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
     public byte SnapshotMarks
     {
         get => block[1];
         set => block[1] = value;
     }
 
-    /// <summary>The listpack with the room after it.</summary>
+    /// <summary>The stream node's listpack and the spare room after it.</summary>
     public Span<byte> Buffer => new(block + HeadSize, (int)(NativeHeap.CapacityOf(block, *block) - HeadSize));
 
-    /// <summary>The listpack.</summary>
+    /// <summary>The stream node's listpack, without spare room.</summary>
     public ReadOnlySpan<byte> Pack
     {
         get
@@ -36,7 +36,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
         }
     }
 
-    /// <summary>Makes a block with a listpack without entries.</summary>
+    /// <summary>Allocates a stream node's block with an empty listpack.</summary>
     public static StreamBlock Create(NativeHeap heap, int size)
     {
         var created = Allocate(heap, Math.Max(size, Listpack.EmptySize));

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>A stream whose entries and state change. For its groups see <see cref="Groups"/>.</summary>
+/// <summary>Edits a stream's entries and metadata. For its consumer groups see <see cref="Groups"/>.</summary>
 public readonly unsafe ref struct StreamEditor
 {
     private readonly ValueLocation _location;
@@ -17,13 +17,13 @@ public readonly unsafe ref struct StreamEditor
     /// <summary>The stream as it is now.</summary>
     public StreamView View => new(_location.Block, _location.Hasher);
 
-    /// <summary>The key's entry as it is now.</summary>
+    /// <summary>The current entry of the stream's key.</summary>
     public Entry Entry => _location.Entry;
 
-    /// <summary>The groups, to be changed.</summary>
+    /// <summary>An editor for the stream's consumer groups.</summary>
     public StreamGroupEditor Groups => new(_location);
 
-    /// <summary>The producers' idempotent ids, to be changed.</summary>
+    /// <summary>An editor for the idempotent ids of the stream's producers.</summary>
     public StreamProducerEditor Producers => new(_location);
 
     private StreamRoot* Root => (StreamRoot*)_location.Address;
@@ -37,7 +37,7 @@ public readonly unsafe ref struct StreamEditor
         where TFields : IStreamFields, allows ref struct => StreamAppender.TextSize(fields) <= StreamAppender.MaxEntrySize;
 
     /// <summary>Adds an entry, whose id is larger than <see cref="StreamView.LastId"/>.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The id is not larger.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The new entry's id is not larger than the stream's last id.</exception>
     public void Add<TFields>(StreamId id, in TFields fields)
         where TFields : IStreamFields, allows ref struct
     {
@@ -58,7 +58,7 @@ public readonly unsafe ref struct StreamEditor
         Root->Bytes += Heap.UsedBytes - before;
     }
 
-    /// <summary>Deletes an entry. False if there is none.</summary>
+    /// <summary>Deletes a stream entry by id. False if there is no such entry.</summary>
     public bool Delete(StreamId id)
     {
         var range = View.Range(id, id);
@@ -135,7 +135,7 @@ public readonly unsafe ref struct StreamEditor
         }
         finally
         {
-            // Also runs if a snapshot's copy of the next node runs out of memory, because earlier nodes are already removed.
+            // Update the stream's first id even if a snapshot's copy of the next node runs out of memory, because earlier nodes are already removed.
             FindFirst();
             Root->Bytes += Heap.UsedBytes - before;
         }
@@ -184,8 +184,8 @@ public readonly unsafe ref struct StreamEditor
 
     /// <summary>Sets the stream's metadata.</summary>
     /// <param name="lastId">The last id; entries must not have larger ones.</param>
-    /// <param name="entriesAdded">How many entries were ever added, or null to leave it.</param>
-    /// <param name="maxDeletedId">The largest id that was deleted, or null to leave it.</param>
+    /// <param name="entriesAdded">How many entries were ever added to the stream, or null to keep the current count.</param>
+    /// <param name="maxDeletedId">The largest id that was deleted from the stream, or null to keep the current one.</param>
     public void SetState(StreamId lastId, long? entriesAdded, StreamId? maxDeletedId)
     {
         _location.BeginChange();
@@ -199,8 +199,8 @@ public readonly unsafe ref struct StreamEditor
     /// file's metadata.
     /// </summary>
     /// <param name="masterId">The id to which the ids in the node are relative.</param>
-    /// <param name="pack">The node.</param>
-    /// <param name="count">Entries of it that are not deleted.</param>
+    /// <param name="pack">The stream node's validated listpack.</param>
+    /// <param name="count">The number of the node's entries that are not deleted.</param>
     public void AddNode(StreamId masterId, ReadOnlySpan<byte> pack, int count)
     {
         _location.BeginChange();
@@ -263,7 +263,7 @@ public readonly unsafe ref struct StreamEditor
                 continue;
             }
 
-            // The flags were stored in a longer encoding than necessary.
+            // The entry's flags were stored in a longer encoding than necessary, so rewriting them has changed the node's offsets.
             node = StreamNode.Of(position);
             at = at < 0 ? at : at + moved;
         }

@@ -14,16 +14,16 @@ public readonly ref struct StreamEntry
         _entry = entry;
     }
 
-    /// <summary>The entry's id.</summary>
+    /// <summary>The id of the stream entry.</summary>
     public StreamId Id => _entry.Id;
 
-    /// <summary>Number of fields.</summary>
+    /// <summary>The number of fields of the stream entry.</summary>
     public int FieldCount => _entry.FieldCount;
 
     /// <summary>Enumerates the fields in their order.</summary>
     public Enumerator GetEnumerator() => new(_node, _entry);
 
-    /// <summary>The walk through an entry's fields.</summary>
+    /// <summary>Enumerates the fields of a stream entry.</summary>
     public ref struct Enumerator
     {
         private readonly ReadOnlySpan<byte> _pack;
@@ -46,7 +46,7 @@ public readonly ref struct StreamEntry
         /// <summary>The field at the enumerator's position.</summary>
         public readonly StreamField Current => new(Listpack.Get(_pack, _field), Listpack.Get(_pack, _value));
 
-        /// <summary>Finds the next field; false at the end.</summary>
+        /// <summary>Advances to the stream entry's next field; false at the end.</summary>
         public bool MoveNext()
         {
             if (_left-- == 0)
@@ -72,7 +72,7 @@ public readonly ref struct StreamField
         Value = value;
     }
 
-    /// <summary>The field.</summary>
+    /// <summary>The name of the stream entry's field.</summary>
     public Element Name { get; }
 
     /// <summary>The field's value.</summary>

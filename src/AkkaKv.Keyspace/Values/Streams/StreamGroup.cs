@@ -19,16 +19,16 @@ public readonly unsafe struct StreamGroup
         _hasher = hasher;
     }
 
-    /// <summary>Whether there is such a group.</summary>
+    /// <summary>Whether the consumer group that was looked up exists.</summary>
     public bool Exists => !_element.IsNull;
 
     /// <summary>The group's name.</summary>
     public ReadOnlySpan<byte> Name => _element.Key;
 
-    /// <summary>The last entry that was delivered.</summary>
+    /// <summary>The id of the last entry that was delivered to the consumer group.</summary>
     public StreamId LastId => State->LastId;
 
-    /// <summary>How many entries have been read, or <see cref="UnknownRead"/>.</summary>
+    /// <summary>How many entries the consumer group has read, or <see cref="UnknownRead"/>.</summary>
     public long EntriesRead => State->EntriesRead;
 
     /// <summary>Number of deliveries that were not acknowledged.</summary>
@@ -40,7 +40,7 @@ public readonly unsafe struct StreamGroup
     /// <summary>The nacked entry that was released first.</summary>
     public PendingEntry FirstNacked => new(new IdTree(&State->Nacked, null).First);
 
-    /// <summary>Number of consumers.</summary>
+    /// <summary>The number of consumers in the group.</summary>
     public long ConsumerCount => State->Consumers.Count;
 
     internal EntryBlock Element => _element;
@@ -67,10 +67,10 @@ public readonly unsafe struct StreamGroup
     /// <summary>The group's first pending entry with at least this id.</summary>
     public PendingEntry SeekPending(StreamId id) => new(new IdTree(&State->Pending, null).Seek(id));
 
-    /// <summary>The delivery of an entry, if it was not acknowledged.</summary>
+    /// <summary>Finds the group's pending entry with this id.</summary>
     public PendingEntry FindPending(StreamId id) => new(new IdTree(&State->Pending, null).Find(id));
 
-    /// <summary>The last delivery that was not acknowledged.</summary>
+    /// <summary>The consumer group's pending entry with the largest id.</summary>
     public PendingEntry LastPending => new(new IdTree(&State->Pending, null).Last);
 }
 
@@ -85,19 +85,19 @@ public readonly unsafe struct StreamConsumer
         Element = element;
     }
 
-    /// <summary>Whether there is such a consumer.</summary>
+    /// <summary>Whether the consumer that was looked up exists.</summary>
     public bool Exists => !Element.IsNull;
 
     /// <summary>The consumer's name.</summary>
     public ReadOnlySpan<byte> Name => Element.Key;
 
-    /// <summary>When it was last seen, Unix milliseconds.</summary>
+    /// <summary>When the consumer was last seen, Unix milliseconds.</summary>
     public long SeenAtMs => State->SeenAtMs;
 
-    /// <summary>When it last got an entry to acknowledge, Unix milliseconds, or <see cref="NeverActive"/>.</summary>
+    /// <summary>When the consumer last received an entry to acknowledge, Unix milliseconds, or <see cref="NeverActive"/>.</summary>
     public long ActiveAtMs => State->ActiveAtMs;
 
-    /// <summary>Number of deliveries to it that were not acknowledged.</summary>
+    /// <summary>The number of entries delivered to the consumer and not acknowledged.</summary>
     public long PendingCount => State->Pending.Count;
 
     internal EntryBlock Element { get; }
@@ -107,7 +107,7 @@ public readonly unsafe struct StreamConsumer
     /// <summary>The consumer's first pending entry with at least this id.</summary>
     public PendingEntry SeekPending(StreamId id) => new(new IdTree(&State->Pending, null).Seek(id));
 
-    /// <summary>Whether both are the same consumer.</summary>
+    /// <summary>Whether two views refer to the same consumer.</summary>
     public bool Is(StreamConsumer other) => Element.Address == other.Element.Address;
 }
 
@@ -123,22 +123,22 @@ public readonly unsafe struct PendingEntry
         _position = position;
     }
 
-    /// <summary>Whether there is such a delivery.</summary>
+    /// <summary>Whether the pending entry that was looked up exists.</summary>
     public bool Exists => _position.Exists;
 
-    /// <summary>The entry's id.</summary>
+    /// <summary>The id of the pending stream entry.</summary>
     public StreamId Id => State->Id;
 
-    /// <summary>When it was last delivered, Unix milliseconds.</summary>
+    /// <summary>When the pending entry was last delivered, Unix milliseconds.</summary>
     public long DeliveredAtMs => State->DeliveredAtMs;
 
-    /// <summary>How often it was delivered.</summary>
+    /// <summary>How often the pending entry was delivered.</summary>
     public long Deliveries => State->Deliveries;
 
-    /// <summary>Whether it was released by XNACK: then it has no consumer, and its time is 0.</summary>
+    /// <summary>Whether XNACK has released the pending entry, which then has no consumer and a delivery time of 0.</summary>
     public bool IsNacked => State->Consumer == null;
 
-    /// <summary>The consumer that it was last delivered to, unless it is nacked.</summary>
+    /// <summary>The consumer that last received the pending entry, unless XNACK has released the entry.</summary>
     public StreamConsumer Consumer => new(new EntryBlock(State->Consumer));
 
     /// <summary>The next pending entry in the list where this one was found: the group's, a consumer's or the nacked entries.</summary>

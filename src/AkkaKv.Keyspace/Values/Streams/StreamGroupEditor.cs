@@ -18,7 +18,7 @@ public readonly unsafe ref struct StreamGroupEditor
 
     private NativeHeap Heap => _location.Heap;
 
-    /// <summary>Adds a group. False if there is one of that name; <paramref name="group"/> then is that.</summary>
+    /// <summary>Adds a consumer group. If the name is taken, returns false and gives the existing group in <paramref name="group"/>.</summary>
     public bool TryCreate(ReadOnlySpan<byte> name, StreamId lastId, long entriesRead, out StreamGroup group)
     {
         group = new StreamView(_location.Block, _location.Hasher).FindGroup(name);
@@ -62,7 +62,7 @@ public readonly unsafe ref struct StreamGroupEditor
         group.State->EntriesRead = entriesRead;
     }
 
-    /// <summary>Adds a new consumer.</summary>
+    /// <summary>Adds a new consumer to a consumer group.</summary>
     public StreamConsumer CreateConsumer(StreamGroup group, ReadOnlySpan<byte> name, long nowMs)
     {
         BeginChange(group);
@@ -192,7 +192,7 @@ public readonly unsafe ref struct StreamGroupEditor
     {
         if (!group.State->IsOrderedByTime)
         {
-            // Snapshots do not read this tree, so they need no copy.
+            // Snapshots do not read the time-ordered tree of pending entries, so building it needs no copy for them.
             var before = Heap.UsedBytes;
             var byTime = new IdTree(&group.State->ByTime, Heap);
             group.State->IsOrderedByTime = true;

@@ -4,17 +4,17 @@ using System.Diagnostics;
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>The id of an entry of a stream: 128 bits, of which the first half usually is the time in Unix milliseconds. Ids order entries.</summary>
-/// <param name="Ms">The first half.</param>
-/// <param name="Sequence">The second half, which tells entries of one millisecond apart.</param>
+/// <param name="Ms">The first half of a stream id, usually a time in Unix milliseconds.</param>
+/// <param name="Sequence">The second half of a stream id, which distinguishes entries of the same millisecond.</param>
 public readonly record struct StreamId(ulong Ms, ulong Sequence) : IComparable<StreamId>
 {
-    /// <summary>Characters of the longest text of an id.</summary>
+    /// <summary>The maximum length of a stream id as text.</summary>
     public const int MaxTextLength = 41;
 
-    /// <summary>The smallest id, which no entry has.</summary>
+    /// <summary>The smallest stream id, 0-0, which no entry has.</summary>
     public static StreamId Min => default;
 
-    /// <summary>The largest id.</summary>
+    /// <summary>The largest possible stream id.</summary>
     public static StreamId Max => new(ulong.MaxValue, ulong.MaxValue);
 
     public static bool operator <(StreamId left, StreamId right) => left.Ms == right.Ms ? left.Sequence < right.Sequence : left.Ms < right.Ms;

@@ -30,30 +30,30 @@ internal readonly ref struct StreamNode
         FieldsAt = Listpack.Behind(pack, at);
     }
 
-    /// <summary>The whole node.</summary>
+    /// <summary>The stream node's whole listpack.</summary>
     public ReadOnlySpan<byte> Pack { get; }
 
     /// <summary>The id that the ids of the entries are relative to.</summary>
     public StreamId MasterId { get; }
 
-    /// <summary>Entries that are not deleted.</summary>
+    /// <summary>The number of the stream node's entries that are not deleted.</summary>
     public int Count { get; }
 
-    /// <summary>Entries that are deleted.</summary>
+    /// <summary>The number of the stream node's entries that are marked as deleted.</summary>
     public int Deleted { get; }
 
-    /// <summary>Fields of the master entry.</summary>
+    /// <summary>The number of fields in the stream node's master entry.</summary>
     public int FieldCount { get; }
 
-    /// <summary>Where the master entry's first field is.</summary>
+    /// <summary>The listpack offset of the master entry's first field.</summary>
     public int FieldsAt { get; }
 
-    /// <summary>Where the first entry is; the end if there is none.</summary>
+    /// <summary>The listpack offset of the stream node's first entry; the listpack's end if there is none.</summary>
     public int EntriesAt => Listpack.Behind(Pack, Skip(Pack, FieldsAt, FieldCount));
 
     public static unsafe StreamNode Of(IdTreeCursor position) => new(new StreamBlock(position.Value).Pack, position.Id);
 
-    /// <summary>The entry at an offset.</summary>
+    /// <summary>Decodes the stream entry at a listpack offset.</summary>
     public StreamNodeEntry EntryAt(int at)
     {
         var flags = (int)IntegerAt(Pack, at);
@@ -67,7 +67,7 @@ internal readonly ref struct StreamNode
             : new StreamNodeEntry(at, flags, id, (int)IntegerAt(Pack, bodyAt), Listpack.Behind(Pack, bodyAt));
     }
 
-    /// <summary>Where the entry after one starts, or -1.</summary>
+    /// <summary>The listpack offset of the stream entry after the given one; -1 if there is none.</summary>
     public int Behind(in StreamNodeEntry entry)
     {
         var elements = entry.HasMasterFields ? entry.FieldCount : entry.FieldCount * 2;
@@ -178,12 +178,12 @@ internal readonly ref struct StreamNode
     }
 }
 
-/// <summary>Where the parts of an entry are in its node.</summary>
+/// <summary>The id, flags and listpack offsets of an entry in a stream node.</summary>
 /// <param name="At">The offset of the entry's flags.</param>
-/// <param name="Flags">The value of the flags.</param>
-/// <param name="Id">The entry's id.</param>
-/// <param name="FieldCount">How many fields it has.</param>
-/// <param name="BodyAt">Its first field, or its first value if it has the fields of the master entry.</param>
+/// <param name="Flags">The stream entry's flags: deleted, and same fields as the master entry.</param>
+/// <param name="Id">The id of the stream entry.</param>
+/// <param name="FieldCount">The number of fields of the stream entry.</param>
+/// <param name="BodyAt">The offset of the stream entry's first field, or of its first value if it shares the master entry's fields.</param>
 internal readonly record struct StreamNodeEntry(int At, int Flags, StreamId Id, int FieldCount, int BodyAt)
 {
     public bool IsDeleted => (Flags & StreamNode.DeletedFlag) != 0;

@@ -5,12 +5,12 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>The operations of streams, with their consumer groups.</summary>
+/// <summary>Implements the per-type operations, such as saving and freeing, for streams and their consumer groups.</summary>
 internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations, ICollectionOperations
 {
     private const long WalkedFromNodes = 16;
 
-    // Size also counts, because groups may have many pending entries although few stream entries are left.
+    // Snapshots visit a stream of this many bytes in parts. Size matters because groups may have many pending entries although few stream entries are left.
     private const long WalkedFromBytes = 64 * 1024;
 
     // A stream of up to this many bytes is moved as one payload, which is quicker and does not block for long.
@@ -83,7 +83,7 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
 
     public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
     {
-        // A stream grows a node at a time.
+        // A stream grows a node at a time, so there is nothing to reserve in advance.
     }
 
     internal override bool IsExpanded(Entry entry) => true;
@@ -99,7 +99,7 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
         Span<byte> id = stackalloc byte[StreamId.MaxTextLength];
         foreach (var item in ViewOf(entry).Range(StreamId.Min, StreamId.Max))
         {
-            // The id as "ms.sequence".
+            // Format the stream id as "ms.sequence" for the digest.
             var length = item.Id.Write(id);
             id[..length].Replace((byte)'-', (byte)'.');
             digest.Mix(id[..length]);
@@ -119,6 +119,6 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
 
     private static StreamRoot* RootOf(EntryBlock entry) => (StreamRoot*)entry.ValueAddress;
 
-    /// <summary>A view for enumerating, which needs no hasher.</summary>
+    /// <summary>Creates a stream view that is only enumerated, and so needs no hash function.</summary>
     private static StreamView ViewOf(Entry entry) => new(entry.Block, hasher: null);
 }

@@ -13,10 +13,10 @@ public readonly unsafe struct StreamProducer
     /// <summary>The producer's name.</summary>
     public ReadOnlySpan<byte> Name => _element.Key;
 
-    /// <summary>Number of its idempotent ids.</summary>
+    /// <summary>The number of idempotent ids recorded for the producer.</summary>
     public long IdCount => ProducerState.Of(_element)->Ids.Count;
 
-    /// <summary>The id that was recorded first.</summary>
+    /// <summary>The producer's oldest idempotent id.</summary>
     public IdempotentId Oldest => new(new EntryBlock(ProducerState.Of(_element)->Oldest));
 }
 
@@ -30,13 +30,13 @@ public readonly unsafe struct IdempotentId
         _element = element;
     }
 
-    /// <summary>Whether there is such an id.</summary>
+    /// <summary>Whether the idempotent id that was looked up exists.</summary>
     public bool Exists => !_element.IsNull;
 
     /// <summary>The id as the producer gave it.</summary>
     public ReadOnlySpan<byte> Name => _element.Key;
 
-    /// <summary>The entry that was added with it; that may have been deleted since.</summary>
+    /// <summary>The id of the stream entry that was added with this idempotent id. The entry may have been deleted since.</summary>
     public StreamId EntryId => IdempotentIdState.Of(_element.Address)->EntryId;
 
     /// <summary>The producer's next newer id.</summary>

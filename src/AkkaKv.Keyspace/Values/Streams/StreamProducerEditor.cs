@@ -24,9 +24,7 @@ public readonly unsafe ref struct StreamProducerEditor
 
     private IdTree ByExpiry => new(&Root->ByExpiry, Heap);
 
-    /// <summary>
-    /// Sets the limits; both 0 if the server's settings shall apply. A change drops all ids, as in Redis. False if the stream had these limits.
-    /// </summary>
+    /// <summary>Sets the stream's idempotency limits; both 0 to use the server's settings. A change drops all ids, as in Redis. False if the stream already had these limits.</summary>
     public bool SetLimits(int durationSeconds, int maxSize)
     {
         if (Root != null && Root->DurationSeconds == durationSeconds && Root->MaxSize == maxSize)
@@ -59,7 +57,7 @@ public readonly unsafe ref struct StreamProducerEditor
         return true;
     }
 
-    /// <summary>Sets the counters, after <see cref="SetLimits"/>.</summary>
+    /// <summary>Sets the stream's counters of added and duplicate idempotent ids. Call after <see cref="SetLimits"/>.</summary>
     public void SetCounters(long added, long duplicates)
     {
         _location.BeginChange();

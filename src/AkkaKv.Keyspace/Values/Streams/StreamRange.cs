@@ -30,13 +30,13 @@ public ref struct StreamRange
     /// <summary>The entry at the enumerator's position.</summary>
     public readonly StreamEntry Current => new(_node, _entry);
 
-    /// <summary>Where the entry at the enumerator's position is.</summary>
+    /// <summary>The node and the offsets of the stream entry at the enumerator's position.</summary>
     internal readonly (IdTreeCursor Place, StreamNodeEntry Entry) Found => (_position, _entry);
 
     /// <summary>The enumerator itself, for foreach.</summary>
     public readonly StreamRange GetEnumerator() => this;
 
-    /// <summary>Finds the next entry; false at the end.</summary>
+    /// <summary>Advances to the next stream entry in the range; false at the end.</summary>
     public bool MoveNext()
     {
         while (_position.Exists)

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>Writes a stream that is visited in parts as short-running commands that recreate it on another server.</summary>
-/// <param name="commands">Where the commands go.</param>
+/// <param name="commands">Receives the commands that recreate the stream.</param>
 internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
 {
     private byte[] _group = [];
@@ -64,7 +64,7 @@ internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
     {
         if (stream.Length == 0)
         {
-            // An entry that is removed at once leaves an empty stream.
+            // Create an empty stream by adding an entry that is trimmed away at once.
             Begin("XADD"u8, key, 7);
             commands.Argument("MAXLEN"u8);
             commands.Argument("0"u8);

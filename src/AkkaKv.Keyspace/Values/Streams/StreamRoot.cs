@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>The root of a stream.</summary>
+/// <summary>The root of a stream: its nodes, consumer groups, producers and metadata.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct StreamRoot
 {
@@ -17,16 +17,16 @@ internal unsafe struct StreamRoot
     /// <summary>The state for idempotent XADD; null until first used.</summary>
     public ProducersRoot* Producers;
 
-    /// <summary>Nacked entries of all groups.</summary>
+    /// <summary>The number of pending entries that XNACK has released, across all groups.</summary>
     public long NackedCount;
 
-    /// <summary>Entries that are not deleted.</summary>
+    /// <summary>The number of stream entries that are not deleted.</summary>
     public long Length;
 
-    /// <summary>How many entries were ever added.</summary>
+    /// <summary>How many entries were ever added to the stream.</summary>
     public long EntriesAdded;
 
-    /// <summary>The last id that was added.</summary>
+    /// <summary>The last id that was added to the stream.</summary>
     public StreamId LastId;
 
     /// <summary>The id of the first entry; zero if there is none.</summary>
@@ -41,7 +41,7 @@ internal unsafe struct StreamRoot
     /// <summary>The link number in <see cref="Snapshots.ValueWalks"/> while snapshots walk the stream; otherwise 0.</summary>
     public uint SnapshotLink;
 
-    /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
+    /// <summary>Frees part of a stream; see <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
     public static bool FreeSome(StreamRoot* root, NativeHeap heap, ref int budget)
     {
         var nodes = new IdTree(&root->Nodes, heap);
@@ -81,7 +81,7 @@ internal unsafe struct StreamRoot
         return table.FreeSome(GroupState.Free, ref budget);
     }
 
-    /// <summary>See <see cref="Types.IStructureOperations.Copy"/>.</summary>
+    /// <summary>Copies a stream; see <see cref="Types.IStructureOperations.Copy"/>.</summary>
     public static void Copy(StreamRoot* source, StreamRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         target->Nodes = default;

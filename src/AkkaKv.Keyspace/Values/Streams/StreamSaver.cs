@@ -40,7 +40,7 @@ internal static class StreamSaver
         EndProducers(output, stream.Idempotency);
     }
 
-    /// <summary>Writes the fields before the producers.</summary>
+    /// <summary>Writes the stream's RDB fields that precede its idempotent producers.</summary>
     public static void BeginProducers(IValueOutput output, in IdempotencyState state)
     {
         output.Number((ulong)(state.HasLimits ? state.DurationSeconds : IdempotencyState.DefaultLimit));
@@ -60,14 +60,14 @@ internal static class StreamSaver
         }
     }
 
-    /// <summary>Writes the fields after the producers.</summary>
+    /// <summary>Writes the stream's RDB fields that follow its idempotent producers.</summary>
     public static void EndProducers(IValueOutput output, in IdempotencyState state)
     {
         output.Number((ulong)state.Added);
         output.Number((ulong)state.Duplicates);
     }
 
-    /// <summary>Writes a node. The node count must precede the first.</summary>
+    /// <summary>Writes a stream node in RDB format. The node count must precede the first node.</summary>
     public static void WriteNode(IValueOutput output, StreamId masterId, ReadOnlySpan<byte> pack)
     {
         Span<byte> id = stackalloc byte[IdSize];
@@ -87,7 +87,7 @@ internal static class StreamSaver
         output.Number((ulong)stream.GroupCount);
     }
 
-    /// <summary>Writes the next part of a group.</summary>
+    /// <summary>Writes the next part of a consumer group in RDB format.</summary>
     public static void WritePart(IValueOutput output, in StreamGroupPart part, byte type)
     {
         switch (part.Kind)

@@ -17,22 +17,22 @@ public readonly unsafe ref struct StreamView
         _hasher = hasher;
     }
 
-    /// <summary>Number of entries.</summary>
+    /// <summary>The number of entries in the stream.</summary>
     public long Length => Root->Length;
 
-    /// <summary>How many entries were ever added.</summary>
+    /// <summary>How many entries were ever added to the stream.</summary>
     public long EntriesAdded => Root->EntriesAdded;
 
-    /// <summary>The last id that was added or set.</summary>
+    /// <summary>The stream's last id, from XADD or XSETID.</summary>
     public StreamId LastId => Root->LastId;
 
     /// <summary>The id of the first entry; zero if there is none.</summary>
     public StreamId FirstId => Root->FirstId;
 
-    /// <summary>The largest id that was deleted.</summary>
+    /// <summary>The largest id that was deleted from the stream.</summary>
     public StreamId MaxDeletedId => Root->MaxDeletedId;
 
-    /// <summary>Number of groups.</summary>
+    /// <summary>The number of the stream's consumer groups.</summary>
     public long GroupCount => Root->Groups.Count;
 
     /// <summary>Number of nodes: listpacks of entries.</summary>
@@ -54,14 +54,14 @@ public readonly unsafe ref struct StreamView
     /// <summary>Enumerates the entries between two ids, both included.</summary>
     public StreamRange Range(StreamId first, StreamId last, bool backwards = false) => new(new IdTree(&Root->Nodes, null), first, last, backwards);
 
-    /// <summary>Whether there is an entry with this id.</summary>
+    /// <summary>Whether the stream has an entry with this id.</summary>
     public bool Contains(StreamId id)
     {
         var range = Range(id, id);
         return range.MoveNext();
     }
 
-    /// <summary>The id of the last entry that is there; zero if there is none.</summary>
+    /// <summary>The id of the stream's last entry that is not deleted; zero if there is none.</summary>
     public StreamId LastPresentId
     {
         get
@@ -129,7 +129,7 @@ public readonly unsafe ref struct StreamView
         return [.. producers];
     }
 
-    /// <summary>Enumerates the nodes.</summary>
+    /// <summary>Enumerates the stream's nodes, each a listpack of entries.</summary>
     public StreamNodes Nodes => new(new IdTree(&Root->Nodes, null).First);
 
     /// <summary>Whether an entry at or after this id was deleted. If so, counting entries from there does not give the number ever added.</summary>
@@ -181,7 +181,7 @@ public readonly unsafe ref struct StreamView
     }
 }
 
-/// <summary>The walk through a stream's groups.</summary>
+/// <summary>Enumerates a stream's consumer groups.</summary>
 public ref struct StreamGroups
 {
     private readonly KeyHasher? _hasher;
@@ -199,11 +199,11 @@ public ref struct StreamGroups
     /// <summary>The enumerator itself, for foreach.</summary>
     public readonly StreamGroups GetEnumerator() => this;
 
-    /// <summary>Finds the next group; false at the end.</summary>
+    /// <summary>Advances to the next consumer group; false at the end.</summary>
     public bool MoveNext() => _elements.MoveNext();
 }
 
-/// <summary>The walk through a stream's nodes.</summary>
+/// <summary>Enumerates a stream's nodes.</summary>
 public ref struct StreamNodes
 {
     private IdTreeCursor _next;
@@ -220,7 +220,7 @@ public ref struct StreamNodes
     /// <summary>The node, a listpack in Redis's format.</summary>
     public readonly unsafe ReadOnlySpan<byte> Pack => new StreamBlock(_current.Value).Pack;
 
-    /// <summary>Finds the next node; false at the end.</summary>
+    /// <summary>Advances to the next stream node; false at the end.</summary>
     public bool MoveNext()
     {
         _current = _next;

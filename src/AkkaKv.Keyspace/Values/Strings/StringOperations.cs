@@ -2,13 +2,13 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Strings;
 
-/// <summary>The operations of strings. GET and SET use none of them.</summary>
+/// <summary>Implements the per-type operations, such as saving, for strings. GET and SET use none of them.</summary>
 internal sealed class StringOperations : TypeOperations
 {
-    // Up to here Redis allocates a string together with its object's header.
+    // The longest string that Redis allocates together with its object header ("embstr").
     private const int EmbeddedLengthMax = 44;
 
-    // Redis 8 puts the key into the same 64 bytes.
+    // The longest key plus value that Redis 8 embeds: it stores the key in the same 64 bytes as the string.
     private const int EmbeddedWithKeyLengthMax = 41;
 
     public override DataType Type => DataType.String;

@@ -8,10 +8,10 @@ internal static class CentroidMerge
     /// <summary>How many centroids the next batch may have.</summary>
     public static int BatchLimit(in TDigestHead head, int count) => Math.Max(1, head.Capacity - 1 - count);
 
-    /// <summary>Returns the new number of centroids.</summary>
+    /// <summary>Merges a sorted batch into a t-digest's centroids, and returns the new number of centroids.</summary>
     /// <param name="head">The digest's header, which is brought up to date.</param>
     /// <param name="centroids">The digest's centroids, with room for exactly the batch after them.</param>
-    /// <param name="batch">Ordered by mean, and not empty.</param>
+    /// <param name="batch">The centroids to add, ordered by mean; not empty.</param>
     public static int Add(ref TDigestHead head, Span<Centroid> centroids, ReadOnlySpan<Centroid> batch)
     {
         var added = Interleave(centroids, batch);
@@ -44,7 +44,7 @@ internal static class CentroidMerge
     /// <summary>The point at <paramref name="share"/> of the way between two numbers whose difference may be too large for a double.</summary>
     public static double Between(double low, double high, double share) => Math.Clamp((low * (1 - share)) + (high * share), low, high);
 
-    /// <summary>Merges from the back, so that it needs no other memory. Returns the weight of the batch.</summary>
+    /// <summary>Merges a sorted batch into the centroids from the back, which needs no extra memory. Returns the weight of the batch.</summary>
     private static long Interleave(Span<Centroid> centroids, ReadOnlySpan<Centroid> batch)
     {
         var remaining = centroids.Length - batch.Length;

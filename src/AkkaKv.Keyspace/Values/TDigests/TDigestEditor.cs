@@ -12,22 +12,22 @@ public readonly ref struct TDigestEditor
 {
     private readonly ValueLocation _location;
 
-    /// <summary>The digest of an entry of the database.</summary>
+    /// <summary>Opens an entry's t-digest for editing.</summary>
     public TDigestEditor(Database database, Entry entry) => _location = database.LocationOf(entry);
 
     private TDigestView View => new(_location.Entry);
 
     /// <summary>Adds a new key with an empty digest.</summary>
-    /// <param name="database">The database.</param>
-    /// <param name="key">The key.</param>
-    /// <param name="compression">From 1 to <see cref="TDigestView.CompressionMax"/>.</param>
+    /// <param name="database">The database to add the t-digest to.</param>
+    /// <param name="key">The key of the new t-digest.</param>
+    /// <param name="compression">The t-digest's compression parameter, from 1 to <see cref="TDigestView.CompressionMax"/>.</param>
     public static void Create(Database database, ReadOnlySpan<byte> key, int compression) => Store(database, key, TDigestHead.Empty(compression), []);
 
     /// <summary>The most bytes that the result of <see cref="Merge"/> can have.</summary>
     public static int MergedSizeMax(int compression, ReadOnlySpan<Entry> sources) => TDigestView.SizeOf(MergedCountMax(compression, sources));
 
-    /// <summary>Gives a key, which is missing or holds a digest, the observations of <paramref name="sources"/>. It may be among them.</summary>
-    /// <returns>False, and nothing changed, if there are more than <see cref="TDigestView.ObservationsMax"/>.</returns>
+    /// <summary>Merges the t-digests in <paramref name="sources"/> into a key, which is missing or holds a t-digest. The key may be one of the sources.</summary>
+    /// <returns>False, with nothing changed, if the merged t-digest would have more than <see cref="TDigestView.ObservationsMax"/> observations.</returns>
     public static bool Merge(Database database, ReadOnlySpan<byte> key, int compression, ReadOnlySpan<Entry> sources)
     {
         var head = TDigestHead.Empty(compression);
@@ -83,7 +83,7 @@ public readonly ref struct TDigestEditor
         Truncate(count);
     }
 
-    /// <summary>Forgets all observations.</summary>
+    /// <summary>Removes all observations from the t-digest.</summary>
     public void Reset()
     {
         _location.BeginChange();
@@ -128,7 +128,7 @@ public readonly ref struct TDigestEditor
         }
         catch (OutOfMemoryException)
         {
-            // The change is complete, and the larger block serves as well.
+            // Out of memory while shrinking: the change is already complete, so the t-digest keeps its larger block.
         }
     }
 }

@@ -11,7 +11,7 @@ internal struct TDigestHead
     public double Min;
     public double Max;
 
-    /// <summary>Number of observations.</summary>
+    /// <summary>The number of observations in the t-digest.</summary>
     public long Weight;
 
     /// <summary>Number of passes that have combined centroids.</summary>
@@ -20,7 +20,7 @@ internal struct TDigestHead
     /// <summary>The weight of <see cref="UnmergedCount"/> centroids.</summary>
     public long UnmergedWeight;
 
-    /// <summary>Centroids that came since the last compression. Only TDIGEST.INFO may depend on it: as in Redis, it is zero after loading.</summary>
+    /// <summary>The number of centroids added since the last compression. Only TDIGEST.INFO may depend on it: as in Redis, it is zero after loading.</summary>
     public int UnmergedCount;
 
     public int Compression;
@@ -31,14 +31,14 @@ internal struct TDigestHead
     public static TDigestHead Empty(int compression) => new() { Compression = compression, Min = double.MaxValue, Max = double.MinValue };
 }
 
-/// <summary>Neighbouring observations, of which only the mean and the number are kept.</summary>
-/// <param name="Mean">Their mean.</param>
-/// <param name="Weight">Their number.</param>
+/// <summary>A t-digest centroid: neighbouring observations, of which only the mean and the count are kept.</summary>
+/// <param name="Mean">The mean of the centroid's observations.</param>
+/// <param name="Weight">The number of observations in the centroid.</param>
 /// <param name="Before">The weight of all earlier centroids, by which a rank is found without a scan.</param>
 internal record struct Centroid(double Mean, double Weight, double Before = 0)
 {
     public const int Size = 24;
 
-    /// <summary>The rank that the mean stands for.</summary>
+    /// <summary>The rank that corresponds to the centroid's mean.</summary>
     public readonly double Middle => Before + (Weight / 2);
 }

@@ -8,21 +8,21 @@ public readonly ref struct TDigestView
     /// <summary>Highest compression. A digest has about half as many centroids as its compression, and at most six times as many.</summary>
     public const int CompressionMax = 1_000_000;
 
-    /// <summary>Most observations. Files hold weights as doubles, which count exactly up to here.</summary>
+    /// <summary>The most observations in a t-digest. Files hold weights as doubles, which count exactly up to this number.</summary>
     public const long ObservationsMax = 1L << 53;
 
     private readonly Span<byte> _bytes;
 
-    /// <summary>The digest of an entry from the database or a snapshot.</summary>
+    /// <summary>Opens an entry's t-digest for reading. The entry may come from the database or a snapshot.</summary>
     public TDigestView(Entry entry) => _bytes = entry.Block.Value;
 
-    /// <summary>The higher it is, the smaller are the centroids.</summary>
+    /// <summary>The t-digest's compression parameter. A higher value gives smaller centroids.</summary>
     public int Compression => Head.Compression;
 
     /// <summary>The number of centroids that Redis reserves memory for. Here only those in use take memory.</summary>
     public int Capacity => Head.Capacity;
 
-    /// <summary>Number of values that were added.</summary>
+    /// <summary>The number of values that were added to the t-digest.</summary>
     public long Observations => Head.Weight;
 
     /// <summary>Number of times that centroids were combined.</summary>
@@ -31,7 +31,7 @@ public readonly ref struct TDigestView
     /// <summary>The centroids that the last compression left, or that were loaded.</summary>
     public (int Count, long Weight) Merged => (Centroids.Length - Head.UnmergedCount, Head.Weight - Head.UnmergedWeight);
 
-    /// <summary>The centroids that came later.</summary>
+    /// <summary>The count and weight of the centroids added since the t-digest's last compression.</summary>
     public (int Count, long Weight) Unmerged => (Head.UnmergedCount, Head.UnmergedWeight);
 
     /// <summary>The least observation; NaN if there is none.</summary>

@@ -12,18 +12,18 @@ namespace AkkaKv.Keyspace.Values.TopK;
 /// </remarks>
 internal struct BucketDecay(double decay, uint additions, uint fingerprint)
 {
-    // Further decrements take their expected number of tries, which bounds the time of a large increment. The spread of a long sum is small.
+    // The most bucket decrements per addition that are drawn at random. Further ones take their expected number of tries, which bounds the time of a large increment. The spread of a long sum is small.
     private const int DrawnDecrementsMax = 16;
 
-    // Increments are below two to the power of this.
+    // The number of bits that holds any top-k increment.
     private const int IncrementBits = 17;
 
-    // Below this, 1 - p loses too many digits, and -p is as good as its logarithm.
+    // Below this probability p, 1 - p loses too many digits, so -p is used for log(1 - p).
     private const double TinyProbability = 1e-8;
 
     private ulong _state = ((ulong)additions << 32) | fingerprint;
 
-    /// <summary>Lowers a count. If it reaches zero, returns the count with which the new item takes the bucket: the tries from the last decrement on.</summary>
+    /// <summary>Decays a top-k bucket's count. If it reaches zero, returns the count with which the new item takes the bucket: the tries from the last decrement on.</summary>
     public uint Apply(ref uint count, uint tries)
     {
         for (var drawn = 0; drawn < DrawnDecrementsMax; drawn++)
@@ -91,7 +91,7 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
         return count == 0 ? (uint)tries + 1 : 0;
     }
 
-    /// <summary>SplitMix64, as a number from 0 to below 1.</summary>
+    /// <summary>Draws a uniform random number from 0 to below 1, using SplitMix64.</summary>
     private double NextUniform()
     {
         var bits = _state += 0x9E3779B97F4A7C15;

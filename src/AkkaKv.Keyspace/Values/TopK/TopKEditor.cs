@@ -5,14 +5,14 @@ namespace AkkaKv.Keyspace.Values.TopK;
 /// <summary>Changes a top-k list.</summary>
 public readonly ref struct TopKEditor
 {
-    /// <summary>Largest increment, as in Redis.</summary>
+    /// <summary>The largest increment of a top-k item's count, as in Redis.</summary>
     public const int IncrementMax = 100_000;
 
     private const int SpareTextMin = 64;
 
     private readonly ValueLocation _location;
 
-    /// <summary>The list of an entry of the database.</summary>
+    /// <summary>Opens an entry's top-k list for editing.</summary>
     public TopKEditor(Database database, Entry entry) => _location = database.LocationOf(entry);
 
     private TopKView View => new(_location.Entry);
@@ -25,10 +25,10 @@ public readonly ref struct TopKEditor
         return list;
     }
 
-    /// <summary>Counts an item. Returns whether it has pushed another one off the list.</summary>
-    /// <param name="item">With the listed items at most <see cref="TopKView.ItemBytesMax"/> bytes.</param>
-    /// <param name="increment">At most <see cref="IncrementMax"/>.</param>
-    /// <param name="expelled">The other item; valid until the next change.</param>
+    /// <summary>Counts an item in the top-k list. Returns whether the item has expelled another from the list.</summary>
+    /// <param name="item">The item to count. Together with the listed items it may have at most <see cref="TopKView.ItemBytesMax"/> bytes.</param>
+    /// <param name="increment">The amount to add to the item's count, at most <see cref="IncrementMax"/>.</param>
+    /// <param name="expelled">The item that was expelled from the top-k list; valid until the next change.</param>
     public bool Add(ReadOnlySpan<byte> item, uint increment, out ReadOnlySpan<byte> expelled)
     {
         _location.BeginChange();
@@ -86,7 +86,7 @@ public readonly ref struct TopKEditor
         return highest;
     }
 
-    /// <summary>A leader passes an equal count only at its first step, as in Redis: the order decides which of equal items is expelled next.</summary>
+    /// <summary>In the top-k heap, an item sinks past an equal count only at its first step, as in Redis. The order decides which of equal items is expelled next.</summary>
     private static void SiftDown(Span<TopKLeader> heap, int start)
     {
         var moving = heap[start];

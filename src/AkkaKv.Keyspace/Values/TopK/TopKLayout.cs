@@ -16,10 +16,10 @@ internal struct TopKHead
     /// <summary>Counts the items that were added, and wraps around. It seeds <see cref="BucketDecay"/>, and is saved with the value.</summary>
     public uint Additions;
 
-    /// <summary>Bytes of text that are written, those of expelled items included.</summary>
+    /// <summary>Bytes used in the top-k list's text buffer, including the text of expelled items.</summary>
     public int TextEnd;
 
-    /// <summary>Bytes of the leaders' items.</summary>
+    /// <summary>The total size in bytes of the items currently in the top-k list.</summary>
     public int ItemBytes;
 }
 
@@ -34,7 +34,7 @@ internal record struct TopKLeader(uint Fingerprint, uint Count, int TextStart, i
 {
     public const int Size = 16;
 
-    /// <summary>The empty string is an item, too, but its fingerprint is not zero.</summary>
+    /// <summary>Whether the heap slot holds no item. The empty string is a valid item, but its fingerprint is not zero.</summary>
     public readonly bool IsVacant => Length == 0 && Fingerprint == 0;
 }
 

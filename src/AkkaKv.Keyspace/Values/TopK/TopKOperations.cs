@@ -27,7 +27,7 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
             throw new InvalidDataException("the buckets or the heap of a top-k list do not match its dimensions");
         }
 
-        // The lengths in the image are ignored: Redis saves an item only up to its first zero byte.
+        // The item lengths in the saved heap are ignored, because Redis saves an item only up to its first zero byte.
         var lengths = new int[k];
         var text = TakeItems(fields, lengths);
         var list = TopKEditor.Create(database, key, (int)k, (int)width, (int)depth, decay, text.Length);

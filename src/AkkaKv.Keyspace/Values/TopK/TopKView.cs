@@ -14,29 +14,29 @@ public readonly ref struct TopKView
     /// <summary>Most bytes of all listed items together.</summary>
     public const int ItemBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>Most rows. Every item is hashed, and may decay a bucket, once for each.</summary>
+    /// <summary>The most rows of a top-k list. Every item is hashed, and may decay a bucket, once per row.</summary>
     public const int DepthMax = 4096;
 
     private const uint FingerprintSeed = 1919;
 
     private readonly Span<byte> _bytes;
 
-    /// <summary>The list of an entry from the database or a snapshot.</summary>
+    /// <summary>Opens an entry's top-k list for reading. The entry may come from the database or a snapshot.</summary>
     public TopKView(Entry entry) => _bytes = entry.Block.Value;
 
     /// <summary>The maximum number of listed items.</summary>
     public int K => Head.K;
 
-    /// <summary>Buckets in a row.</summary>
+    /// <summary>The number of buckets in each row of the top-k list.</summary>
     public int Width => Head.Width;
 
-    /// <summary>Number of rows.</summary>
+    /// <summary>The number of bucket rows of the top-k list.</summary>
     public int Depth => Head.Depth;
 
-    /// <summary>Another item lowers a bucket's count with the probability of this number to the power of the count.</summary>
+    /// <summary>The top-k decay base: a colliding item lowers a bucket's count with probability decay^count.</summary>
     public double Decay => Head.Decay;
 
-    /// <summary>Bytes of all listed items.</summary>
+    /// <summary>The total size in bytes of the items in the top-k list.</summary>
     public int ItemBytes => Head.ItemBytes;
 
     internal ref TopKHead Head => ref MemoryMarshal.AsRef<TopKHead>(_bytes);
@@ -59,7 +59,7 @@ public readonly ref struct TopKView
     /// <summary>Bytes of an empty list that is within the limits.</summary>
     public static int SizeOf(int k, int width, int depth) => TopKHead.Size + (width * depth * TopKBucket.Size) + (k * TopKLeader.Size);
 
-    /// <summary>Whether the item is listed.</summary>
+    /// <summary>Whether the item is in the top-k list.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Find(item, FingerprintOf(item)) >= 0;
 
     /// <summary>The estimated count of an item. As in Redis, a listed item's buckets that have decayed below the least listed count are ignored.</summary>
@@ -79,7 +79,7 @@ public readonly ref struct TopKView
         return highest > 0 && highest < Leaders[0].Count && Find(item, fingerprint) >= 0 ? 0 : highest;
     }
 
-    /// <summary>The item at a heap index.</summary>
+    /// <summary>The top-k item at an index of the list's min-heap.</summary>
     public ReadOnlySpan<byte> ItemAt(int position) => Text.Slice(Leaders[position].TextStart, Leaders[position].Length);
 
     /// <summary>The count of the item at a heap index, as of its last addition.</summary>

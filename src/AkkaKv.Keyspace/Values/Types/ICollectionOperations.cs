@@ -7,9 +7,9 @@ internal interface ICollectionOperations
     ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key);
 
     /// <summary>Prepares an empty value for the elements that will come.</summary>
-    /// <param name="location">The value.</param>
-    /// <param name="count">How many the file announces.</param>
-    /// <param name="room">For how many of them memory may be taken now.</param>
+    /// <param name="location">The location of the empty value being loaded.</param>
+    /// <param name="count">The number of elements that the RDB file announces.</param>
+    /// <param name="room">The number of elements for which memory may be reserved now.</param>
     /// <param name="limits">The limits of the compact encodings.</param>
     void Reserve(ValueLocation location, long count, long room, EncodingLimits limits);
 }

@@ -3,7 +3,7 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// <summary>Where a type writes the commands that make a value on another server.</summary>
 internal interface ICommandOutput
 {
-    /// <summary>Takes commands that are sent as they are.</summary>
+    /// <summary>The writer for commands that are sent unchanged, without batching.</summary>
     ICommandWriter Commands { get; }
 
     /// <summary>Takes commands that must follow the one that adds the next element of the batch.</summary>
@@ -31,9 +31,9 @@ internal interface ICommandWriter
     /// <summary>Begins a command of this many arguments, its name included.</summary>
     void Begin(int argumentCount);
 
-    /// <summary>The next argument.</summary>
+    /// <summary>Writes the command's next argument.</summary>
     void Argument(ReadOnlySpan<byte> value);
 
-    /// <summary>The next argument, in decimal.</summary>
+    /// <summary>Writes an integer in decimal as the command's next argument.</summary>
     void Argument(long value);
 }

@@ -24,10 +24,10 @@ internal unsafe interface IPartOperations : IStructureOperations
     /// <summary>Begins a snapshot's walk through the structure.</summary>
     ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap);
 
-    /// <summary>The <see cref="RdbValueType"/> of what <see cref="SavePart"/> writes for the value that begins with this part.</summary>
+    /// <summary>The <see cref="RdbValueType"/> that <see cref="SavePart"/> writes for the large value that begins with this part.</summary>
     byte RdbTypeOfParts(in SnapshotPart start);
 
-    /// <summary>Writes a part as RDB files have it. All parts come, in their order.</summary>
+    /// <summary>Writes one part of a large value in RDB format. It is called for every part, in order.</summary>
     void SavePart(in SnapshotPart part, IValueOutput output);
 
     /// <summary>Begins to write a value as commands. Null: its parts are saved into the payload of one RESTORE instead.</summary>

@@ -1,29 +1,29 @@
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>Where a type saves a value: the primitives of the RDB format.</summary>
+/// <summary>The output to which a value is saved, in the primitives of the RDB format.</summary>
 internal interface IValueOutput
 {
-    /// <summary>See <see cref="EncodingLimits.ListPlainLength"/>.</summary>
+    /// <summary>The size from which a list element is saved as its own node; see <see cref="EncodingLimits.ListPlainLength"/>.</summary>
     long ListPlainLength { get; }
 
-    /// <summary>Bytes as they are.</summary>
+    /// <summary>Writes raw bytes, without a length prefix.</summary>
     void Bytes(ReadOnlySpan<byte> bytes);
 
-    /// <summary>A length or another number, in as few bytes as it needs.</summary>
+    /// <summary>Writes a number in RDB's variable-length encoding.</summary>
     void Number(ulong value);
 
-    /// <summary>Eight bytes, little-endian.</summary>
+    /// <summary>Writes an integer as eight little-endian bytes.</summary>
     void Int64(long value);
 
-    /// <summary>Eight bytes, little-endian.</summary>
+    /// <summary>Writes a double as eight little-endian bytes.</summary>
     void Double(double value);
 
-    /// <summary>A string with its length.</summary>
+    /// <summary>Writes an RDB string, prefixed with its length.</summary>
     void String(ReadOnlySpan<byte> value);
 
-    /// <summary>An element as a string.</summary>
+    /// <summary>Writes a collection's element as an RDB string.</summary>
     void String(Element element);
 
-    /// <summary>A string that is a listpack of these entries, which lack its header and terminator.</summary>
+    /// <summary>Writes encoded listpack entries as an RDB string, adding the listpack's header and terminator.</summary>
     void Listpack(ReadOnlySpan<byte> entries, int count);
 }

@@ -47,7 +47,7 @@ internal readonly struct ModuleFieldWriter(IValueOutput output)
 /// The fields of one value as a file has them, to be taken in order. Taking a field that is not next throws <see cref="InvalidDataException"/>.
 /// </summary>
 /// <remarks>A vector set has millions of fields, so they are packed into chunks: the kind, the bits or the length at seven bits a byte, and the text.</remarks>
-/// <param name="version">The version that the file names.</param>
+/// <param name="version">The module type's encoding version, from the RDB file.</param>
 internal sealed class ModuleFields(int version)
 {
     private const int HeadBytesMax = 11;
@@ -61,10 +61,10 @@ internal sealed class ModuleFields(int version)
     private int _lastLength;
     private ReadOnlyMemory<byte> _unread;
 
-    /// <summary>The version that the file names.</summary>
+    /// <summary>The module type's encoding version, from the RDB file.</summary>
     public int Version => version;
 
-    /// <summary>Whether all fields were taken.</summary>
+    /// <summary>Whether all saved fields of the module value have been read.</summary>
     public bool IsEmpty => _unread.IsEmpty && _fullChunks.Count == 0 && _lastLength == 0;
 
     /// <summary>Adds a field that was read: a number, the bits of a floating-point number, or a string.</summary>
@@ -95,7 +95,7 @@ internal sealed class ModuleFields(int version)
 
     public double TakeDouble() => BitConverter.UInt64BitsToDouble(Take(ModuleFieldKind.Double));
 
-    /// <summary>The text stays valid when further fields are taken.</summary>
+    /// <summary>Reads the next string field. The result stays valid while further fields are read.</summary>
     public ReadOnlySpan<byte> TakeString()
     {
         var length = (int)Take(ModuleFieldKind.String);

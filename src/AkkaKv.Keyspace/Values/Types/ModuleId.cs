@@ -8,7 +8,7 @@ internal static class ModuleId
     private const int CharacterBits = 6;
     private const string Characters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-    /// <summary>The number of a name and a version.</summary>
+    /// <summary>Encodes a module type's name and version as its RDB module id.</summary>
     public static ulong Of(string name, int version)
     {
         if (name.Length != Length || !name.All(Characters.Contains) || version >> VersionBits != 0)
@@ -25,10 +25,10 @@ internal static class ModuleId
         return (number << VersionBits) | (uint)version;
     }
 
-    /// <summary>The version in a number.</summary>
+    /// <summary>Extracts the encoding version from an RDB module id.</summary>
     public static int VersionOf(ulong number) => (int)(number & ((1 << VersionBits) - 1));
 
-    /// <summary>The name in a number.</summary>
+    /// <summary>Extracts the type name from an RDB module id.</summary>
     public static string NameOf(ulong number) => string.Create(Length, number >> VersionBits, static (name, rest) =>
     {
         for (var index = Length - 1; index >= 0; index--, rest >>= CharacterBits)

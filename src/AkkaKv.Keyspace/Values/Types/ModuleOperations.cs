@@ -10,22 +10,22 @@ internal abstract class ModuleOperations(string moduleName, int version) : TypeO
     private readonly ulong _id = ModuleId.Of(moduleName, version);
     private readonly byte[] _name = Encoding.ASCII.GetBytes(moduleName);
 
-    /// <summary>The name in files.</summary>
+    /// <summary>The module type's name in RDB files.</summary>
     public string ModuleName => ModuleId.NameOf(_id);
 
     /// <summary>The latest version that <see cref="Load"/> knows. Later ones are refused.</summary>
     public virtual int Version => ModuleId.VersionOf(_id);
 
-    /// <summary>TYPE answers the name in files.</summary>
+    /// <summary>The name that TYPE returns, which is the module type's name in RDB files.</summary>
     public override ReadOnlySpan<byte> Name => _name;
 
-    /// <summary>False: a Redis module must implement COPY itself, and most do not.</summary>
+    /// <summary>Redis's COPY does not support module types by default: a module must implement it itself, and most do not.</summary>
     public override bool IsCopiedByRedis => false;
 
-    /// <summary>OBJ_MODULE.</summary>
+    /// <summary>Redis's object type number for module values, OBJ_MODULE.</summary>
     internal sealed override uint RedisNumber => 5;
 
-    /// <summary>Adds a new key with the value of these fields. It must take all of them.</summary>
+    /// <summary>Adds a new key with a value loaded from saved module fields. An implementation must read all the fields.</summary>
     /// <exception cref="InvalidDataException">The fields are not a value of this type.</exception>
     public abstract void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields);
 
@@ -57,6 +57,6 @@ internal abstract class ModuleOperations(string moduleName, int version) : TypeO
         output.Number((ulong)ModuleFieldKind.End);
     }
 
-    /// <summary>Writes the fields of a value.</summary>
+    /// <summary>Writes a value as the module fields of an RDB file.</summary>
     protected abstract void SaveFields(Entry entry, ModuleFieldWriter fields);
 }

@@ -7,10 +7,10 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// <summary>The base of hashes, sets and sorted sets: a large value is a hash table of elements, and snapshots walk that table.</summary>
 internal abstract unsafe class TableOperations : TypeOperations, IPartOperations, IPartRewriter
 {
-    // A smaller table is copied or visited whole, which is too quick to delay requests.
+    // Snapshots visit a table of this many elements in parts. A smaller table is copied or visited whole, which is too quick to delay requests.
     private const long WalkedFromElements = 512;
 
-    /// <summary>The command that adds elements.</summary>
+    /// <summary>The name of the command that adds elements to a value of this type, such as SADD.</summary>
     protected abstract ReadOnlySpan<byte> AddCommand { get; }
 
     public abstract bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget);

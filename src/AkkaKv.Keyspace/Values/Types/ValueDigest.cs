@@ -9,7 +9,7 @@ internal struct ValueDigest
 {
     private const int Size = 20;
 
-    /// <summary>Cached, because creating a hasher takes longer than hashing an element.</summary>
+    /// <summary>One SHA-1 hasher per thread, because creating a hasher takes longer than hashing an element.</summary>
     [ThreadStatic]
     private static IncrementalHash? _sha1;
 

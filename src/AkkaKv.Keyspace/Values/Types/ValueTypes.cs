@@ -18,7 +18,7 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// <summary>The table of value types: the operations of each <see cref="DataType"/>.</summary>
 public static class ValueTypes
 {
-    // In the order of DataType.
+    // The operations of each value type, in the order of DataType.
     private static readonly TypeOperations[] Table = Checked(
     [
         new StringOperations(),
@@ -36,11 +36,11 @@ public static class ValueTypes
         new VectorSetOperations(),
     ]);
 
-    // Cast once, so that a command on a large value pays for no cast.
+    // Each type's structure operations, cast in advance so that a command on a large value pays for no cast.
     private static readonly IStructureOperations?[] Structures = Array.ConvertAll(Table, type => type as IStructureOperations);
     private static readonly IPartOperations?[] Parts = Array.ConvertAll(Table, type => type as IPartOperations);
 
-    /// <summary>The operations of a type.</summary>
+    /// <summary>Gets the implementation of the per-type operations for a data type.</summary>
     public static TypeOperations Of(DataType type) => Table[(int)type];
 
     /// <summary>The operations on the blocks of a value that is a structure.</summary>

@@ -3,10 +3,10 @@ using AkkaKv.Keyspace.Vectors;
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
 /// <summary>The limits of a vector set search.</summary>
-/// <param name="Count">How many elements are wanted.</param>
-/// <param name="Ef">How many the search of the graph keeps; at least <paramref name="Count"/>.</param>
-/// <param name="Effort">The most elements whose links it follows.</param>
-/// <param name="IsExact">All elements are compared.</param>
+/// <param name="Count">The number of nearest elements to return.</param>
+/// <param name="Ef">The number of candidates that the graph search keeps; at least <paramref name="Count"/>.</param>
+/// <param name="Effort">The most elements whose links the graph search follows.</param>
+/// <param name="IsExact">Whether the search compares the query with all elements instead of using the graph.</param>
 public readonly record struct SearchLimits(int Count, int Ef, long Effort, bool IsExact);
 
 /// <summary>Gets the elements that a <see cref="IncrementalVectorSearch"/> meets.</summary>
@@ -25,13 +25,13 @@ public interface IMatchCollector
 /// </summary>
 public sealed unsafe class IncrementalVectorSearch : INodeLabels
 {
-    // The query in the form of a node.
+    // The query vector, encoded as a graph node.
     private readonly byte[] _query;
     private readonly VectorFormat _format;
     private readonly IAttributeFilter? _filter;
     private readonly IMatchCollector _collector;
 
-    // Null if all elements are compared.
+    // The graph search's state; null for an exact search, which compares all elements.
     private readonly GraphWalk? _walk;
 
     // The ids below this are still to be compared. They are taken from the top, because a removal only ever gives a node a lower id.

@@ -13,16 +13,16 @@ public readonly unsafe ref struct VectorElement
         Node = node;
     }
 
-    /// <summary>The name.</summary>
+    /// <summary>The name of the vector set element.</summary>
     public ReadOnlySpan<byte> Name => new EntryBlock(Node->Owner).Key;
 
-    /// <summary>The attributes; empty if there are none.</summary>
+    /// <summary>The vector set element's attributes; empty if there are none.</summary>
     public ReadOnlySpan<byte> Attributes => VectorSetElementData.Of(Node)->Attributes;
 
     /// <summary>The normalized and quantized vector, as VEMB RAW answers it.</summary>
     public ReadOnlySpan<byte> Stored => _graph->VectorOf(Node);
 
-    /// <summary>The length that the vector had; 1 if it had none.</summary>
+    /// <summary>The vector's Euclidean length before normalization; 1 for a zero vector.</summary>
     public float Norm => Node->Scale.Norm;
 
     /// <summary>The magnitude that 127 stands for in <see cref="Quantization.Q8"/>.</summary>
@@ -61,13 +61,13 @@ public readonly unsafe ref struct VectorMatches
         _candidates = candidates;
     }
 
-    /// <summary>Number of matches.</summary>
+    /// <summary>The number of matches that the vector search found.</summary>
     public int Count => _candidates.Length;
 
     /// <summary>Whether the search has ended because it could follow no more links.</summary>
     public bool HasUsedUpEffort { get; internal init; }
 
-    /// <summary>The element of a match.</summary>
+    /// <summary>The vector set element of the search match at an index.</summary>
     public VectorElement this[int index] => new(_graph, _graph->Nodes[GraphCandidate.IdOf(_candidates[index])]);
 
     /// <summary>The distance of a match, from 0 to 2. Redis's score is <c>1.0 - distance / 2.0</c>.</summary>

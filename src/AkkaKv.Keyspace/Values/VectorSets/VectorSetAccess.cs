@@ -5,14 +5,14 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// <summary>Reads, edits and creates a vector set in a database.</summary>
 public static unsafe class VectorSetAccess
 {
-    /// <summary>Reads the set of an entry from the database or a snapshot.</summary>
+    /// <summary>Opens an entry's vector set for reading. The entry may come from the database or a snapshot.</summary>
     public static VectorSetView ReadVectorSet(this Entry entry)
     {
         Debug.Assert(entry.Type == DataType.VectorSet);
         return new VectorSetView(VectorSetRoot.Of(entry.Block));
     }
 
-    /// <summary>Changes the set of an entry of the database.</summary>
+    /// <summary>Opens an entry's vector set for editing.</summary>
     public static VectorSetEditor EditVectorSet(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty set of a valid shape. The caller fills or removes it.</summary>
@@ -26,12 +26,12 @@ public static unsafe class VectorSetAccess
     /// Executes <c>VLOAD key element attributes record</c>, by which a set that is too large for RESTORE is moved. The first record creates the key.
     /// False, and nothing changes, if the record is damaged or is not the next one for this set.
     /// </summary>
-    /// <param name="database">The key's database.</param>
-    /// <param name="key">The key.</param>
+    /// <param name="database">The database that holds the vector set.</param>
+    /// <param name="key">The key of the vector set.</param>
     /// <param name="entry">The key's entry, which holds a vector set or does not exist.</param>
-    /// <param name="name">The element's name.</param>
-    /// <param name="attributes">Its attributes; empty if there are none.</param>
-    /// <param name="record">Its vector and links.</param>
+    /// <param name="name">The name of the vector set element to load.</param>
+    /// <param name="attributes">The element's attributes; empty if there are none.</param>
+    /// <param name="record">The element's encoded vector and graph links.</param>
     public static bool TryLoadVector(
         this Database database, ReadOnlySpan<byte> key, Entry entry, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, ReadOnlySpan<byte> record)
     {

@@ -67,7 +67,7 @@ internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap 
         }
         catch (OutOfMemoryException)
         {
-            // Some nodes still name the elements of the source as their owners.
+            // Out of memory during the copy: some nodes still name the source set's elements as their owners.
             for (var id = 0; id < root->Graph.Count; id++)
             {
                 if (root->Graph.Nodes[id]->Owner == source->Graph.Nodes[id]->Owner)

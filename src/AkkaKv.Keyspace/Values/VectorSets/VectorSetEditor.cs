@@ -9,7 +9,7 @@ public readonly unsafe struct VectorSetEditor
 
     internal VectorSetEditor(ValueLocation location) => _location = location;
 
-    /// <summary>The set as it is now.</summary>
+    /// <summary>A read-only view of the vector set's current state.</summary>
     public VectorSetView View => new(Root);
 
     private VectorSetRoot* Root => (VectorSetRoot*)_location.Address;
@@ -17,10 +17,10 @@ public readonly unsafe struct VectorSetEditor
     private VectorSetBlocks Blocks => new(Root, _location.Heap);
 
     /// <summary>Adds an element, or replaces the vector of an existing one. Returns whether it was added.</summary>
-    /// <param name="name">The element's name.</param>
-    /// <param name="vector"><see cref="VectorSetShape.Dimensions"/> components: the caller applies the <see cref="VectorProjection"/>.</param>
-    /// <param name="ef">Among how many near elements its neighbours are chosen.</param>
-    /// <param name="attributes">Its attributes. If empty, an element that is there keeps those it has.</param>
+    /// <param name="name">The name of the vector set element to add or replace.</param>
+    /// <param name="vector">The element's vector of <see cref="VectorSetShape.Dimensions"/> components. The caller applies the <see cref="VectorProjection"/>.</param>
+    /// <param name="ef">The number of nearest candidates from which the element's graph neighbours are chosen.</param>
+    /// <param name="attributes">The element's attributes. If empty, an existing element keeps its attributes.</param>
     public bool Add(ReadOnlySpan<byte> name, ReadOnlySpan<float> vector, int ef, ReadOnlySpan<byte> attributes = default)
     {
         var graph = &Root->Graph;
@@ -57,7 +57,7 @@ public readonly unsafe struct VectorSetEditor
         return true;
     }
 
-    /// <summary>Removes an element. False if it is not there.</summary>
+    /// <summary>Removes an element from the vector set. False if the element is not there.</summary>
     public bool Remove(ReadOnlySpan<byte> name)
     {
         if (!View.TryFind(name, out var element))

@@ -83,7 +83,7 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
         return true;
     }
 
-    /// <summary>A node with the vector, which is not yet part of the graph.</summary>
+    /// <summary>Allocates a graph node with the record's vector, without adding the node to the graph.</summary>
     public GraphNode* Allocate(GraphRoot* graph, GraphEditor editor)
     {
         var node = editor.Allocate(Head.Level, Head.BaseRoom, Head.UpperRoom);

@@ -28,7 +28,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
         var parts = (SavedVectorSetFields)TakeAtMost(fields, (int)(SavedVectorSetFields.Projection | SavedVectorSetFields.Attributes));
         var isProjected = parts.HasFlag(SavedVectorSetFields.Projection);
 
-        // The first releases saved no M.
+        // The first Redis releases with vector sets did not save the graph parameter M.
         var m = settings >> VectorSetSaver.MShift;
         var shape = new VectorSetShape(
             dimensions, (Quantization)(byte)settings, m == 0 ? VectorSetShape.MDefault : m, isProjected ? TakeAtMost(fields, VectorSetShape.DimensionsMax) : 0);
@@ -114,7 +114,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
 
             CollectionsMarshal.AsSpan(_links)[^count..].Sort();
 
-            // The longest link is not needed: all distances are computed again.
+            // The saved distance of a node's longest link is skipped, because all distances are computed again.
             if (version > 0)
             {
                 fields.TakeNumber();
@@ -126,7 +126,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
         Expect(numbers == 0, "a node has the wrong count of numbers");
         var scale = fields.TakeNumber();
 
-        // Redis leaves the range undefined where it has no meaning.
+        // Only Q8 quantization has a range; for other vectors Redis saves an undefined value.
         var range = set->Graph.Format.Quantization == Quantization.Q8 ? BitConverter.UInt32BitsToSingle((uint)(scale >> 32)) : 0;
         var node = blocks.Graph.Allocate(level, baseRoom, upperRoom);
         node->Scale = new VectorScale(BitConverter.UInt32BitsToSingle((uint)scale), range);

@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>The operations of vector sets.</summary>
+/// <summary>Implements the per-type operations, such as saving and loading, for vector sets.</summary>
 internal sealed unsafe class VectorSetOperations() : ModuleOperations("vectorset", 0), IStructureOperations
 {
     // A set that takes more memory is moved an element at a time: RESTORE cannot carry every set, and holds up the target while it loads one.
@@ -39,7 +39,7 @@ internal sealed unsafe class VectorSetOperations() : ModuleOperations("vectorset
 
     public TableRoot* MovableElementsOf(EntryBlock entry) => null;
 
-    /// <summary>Leaves out the graph: Redis draws levels at random, so equal sets are linked differently.</summary>
+    /// <summary>A vector set's digest omits the graph, because Redis draws levels at random and so links equal sets differently.</summary>
     internal override void Digest(Entry entry, ref ValueDigest digest)
     {
         var set = entry.ReadVectorSet();

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct VectorSetRoot
 {
-    /// <summary>The vectors. The owner of a node is the block of its element.</summary>
+    /// <summary>The HNSW graph of the set's vectors. Each node's owner is the block of its element.</summary>
     public GraphRoot Graph;
 
     /// <summary>The elements by name, all with the score 0: blocks whose key is the name and whose value is an <see cref="VectorSetElementData"/>.</summary>
@@ -17,16 +17,16 @@ internal unsafe struct VectorSetRoot
     /// <summary>Bytes of native memory that the set takes beside the root.</summary>
     public long Bytes;
 
-    /// <summary>See <see cref="VectorSetView.Insertions"/>.</summary>
+    /// <summary>How many vectors were added or replaced; see <see cref="VectorSetView.Insertions"/>.</summary>
     public long Insertions;
 
-    /// <summary>See <see cref="VectorSetView.GetIdentity"/>; 0 until it is asked for.</summary>
+    /// <summary>The vector set's process-wide unique number, or 0 until first requested; see <see cref="VectorSetView.GetIdentity"/>.</summary>
     public long Identity;
 
     /// <summary>How many elements have attributes.</summary>
     public int AttributeCount;
 
-    /// <summary>See <see cref="VectorSetShape.ProjectedFrom"/>.</summary>
+    /// <summary>The vectors' dimensions before REDUCE; see <see cref="VectorSetShape.ProjectedFrom"/>.</summary>
     public int ProjectedFrom;
 
     public readonly VectorSetShape Shape => new(Graph.Format.Dimensions, Graph.Format.Quantization, Graph.M, ProjectedFrom);
@@ -46,7 +46,7 @@ internal unsafe struct VectorSetElementData
 {
     public GraphNode* Node;
 
-    /// <summary>A block of its own; null for an element without attributes.</summary>
+    /// <summary>The separate block that holds the element's attributes; null if it has none.</summary>
     public byte* AttributesStart;
 
     public int AttributesLength;

@@ -21,7 +21,7 @@ internal enum SavedVectorSetFields : ulong
 /// </summary>
 internal static unsafe class VectorSetSaver
 {
-    /// <summary>M is stored in the bits above the quantization's byte.</summary>
+    /// <summary>In a saved vector set, the graph parameter M is stored in the bits above the quantization's byte.</summary>
     public const int MShift = 8;
 
     /// <summary>A node's version is stored in the bits above its level. Version 0 lacks the longest links.</summary>
@@ -46,7 +46,7 @@ internal static unsafe class VectorSetSaver
             fields.String(MemoryMarshal.AsBytes(matrix.Span));
         }
 
-        // Loading makes the first node of the highest level the entry.
+        // Save the graph's entry point first, because loading makes the first node of the highest level the entry point.
         if (graph->Entry != null)
         {
             SaveElement(set, graph->Entry, fields);
@@ -80,7 +80,7 @@ internal static unsafe class VectorSetSaver
 
         fields.Number((ulong)numbers);
 
-        // Redis's ids start at 1.
+        // Redis's graph node ids start at 1.
         fields.Number((ulong)node->Id + 1);
         fields.Number(node->Level | ((ulong)NodeVersion << NodeVersionShift));
         for (var layer = 0; layer <= node->Level; layer++)

@@ -22,13 +22,13 @@ public readonly unsafe ref struct VectorSetView
     /// <summary>The parameters that were fixed when the set was created.</summary>
     public VectorSetShape Shape => _root->Shape;
 
-    /// <summary>Number of elements.</summary>
+    /// <summary>The number of elements in the vector set.</summary>
     public int Count => _root->Graph.Count;
 
     /// <summary>How many elements have attributes.</summary>
     public int AttributeCount => _root->AttributeCount;
 
-    /// <summary>The layer in which searches start.</summary>
+    /// <summary>The highest layer of the vector set's graph, in which searches start.</summary>
     public int MaxLevel => Count == 0 ? 0 : _root->Graph.Entry->Level;
 
     /// <summary>
@@ -58,15 +58,15 @@ public readonly unsafe ref struct VectorSetView
         return isFound;
     }
 
-    /// <summary>How many names sort before one, as bytes; if <paramref name="inclusive"/>, the name itself counts too.</summary>
+    /// <summary>Counts the element names that sort bytewise before the given name; if <paramref name="inclusive"/>, the name itself counts too.</summary>
     public int CountBefore(ReadOnlySpan<byte> name, bool inclusive) => (int)Names.Rank(new MemberBound(name, behind: inclusive));
 
     /// <summary>The element at a rank in name order, in O(log n).</summary>
     public VectorElement ElementAt(int rank) => (uint)rank < (uint)Count ? ElementOf(Names.At(rank)) : throw new ArgumentOutOfRangeException(nameof(rank));
 
-    /// <summary>About the <paramref name="ef"/> nearest elements, by the graph.</summary>
+    /// <summary>Searches the graph for approximately the <paramref name="ef"/> nearest elements.</summary>
     /// <param name="query">A vector of <see cref="VectorSetShape.Dimensions"/> components: the caller applies the <see cref="VectorProjection"/>.</param>
-    /// <param name="ef">How many to find, at least 1. More take longer and make the first ones more certain.</param>
+    /// <param name="ef">The number of nearest elements to find, at least 1. A higher number takes longer and improves recall.</param>
     /// <param name="filter">Which elements may be returned; null: all.</param>
     /// <param name="effort">FILTER-EF: the most elements whose links a search with a filter follows; 0: no limit.</param>
     public VectorMatches Search(ReadOnlySpan<float> query, int ef, IAttributeFilter? filter = null, long effort = 0)
@@ -81,7 +81,7 @@ public readonly unsafe ref struct VectorSetView
         return new VectorMatches(graph, found) { HasUsedUpEffort = search.HasUsedUpEffort };
     }
 
-    /// <summary>Exactly the <paramref name="count"/> nearest elements, by a visit to all. The arguments are those of <see cref="Search"/>.</summary>
+    /// <summary>Finds exactly the <paramref name="count"/> nearest elements by comparing all. The arguments are those of <see cref="Search"/>.</summary>
     public VectorMatches Scan(ReadOnlySpan<float> query, int count, IAttributeFilter? filter = null)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);

@@ -46,13 +46,13 @@ internal readonly ref struct FilterOperand
         Text = Kind == JsonKind.String ? path.TextOf(literal) : default;
     }
 
-    /// <summary>Never Unsigned: all integers are Integer.</summary>
+    /// <summary>The JSON kind of the filter operand. It is never Unsigned, because all integers count as Integer.</summary>
     public JsonKind Kind { get; }
 
-    /// <summary>An integer, or a boolean as 0 or 1.</summary>
+    /// <summary>The filter operand's integer value, or a boolean as 0 or 1.</summary>
     public Int128 Integer { get; }
 
-    /// <summary>A number of either kind.</summary>
+    /// <summary>The filter operand's numeric value as a double.</summary>
     public double Float { get; }
 
     public ReadOnlySpan<byte> Text { get; }

@@ -111,7 +111,7 @@ internal static class FilterParser
         return node != PathNode.None || parser.Fail(ExpectedTerm);
     }
 
-    /// <summary>A number in a filter has no exponent. Returns no node if none comes next.</summary>
+    /// <summary>Parses a number in a JSONPath filter, where exponents are not allowed. Returns no node if no number comes next.</summary>
     private static int ReadNumber(ref PathParser parser)
     {
         int start = parser.Position;

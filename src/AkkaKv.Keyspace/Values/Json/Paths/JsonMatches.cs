@@ -12,7 +12,7 @@ public sealed class JsonMatches
     private int[] _order = new int[16];
     private int _positionCount;
 
-    /// <summary>An empty list.</summary>
+    /// <summary>Creates an empty list of JSON path matches.</summary>
     public JsonMatches()
     {
         _inEditOrder = (first, second) => Compare(LocationOf(second), LocationOf(first)) is var order and not 0 ? order : first - second;
@@ -20,13 +20,13 @@ public sealed class JsonMatches
             Compare(LocationOf(second)[..^1], LocationOf(first)[..^1]) is var order and not 0 ? order : LocationOf(first)[^1] - LocationOf(second)[^1];
     }
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of values that the JSON path matched.</summary>
     public int Count { get; private set; }
 
     /// <summary>The size of the matches in cells; see <see cref="JsonPathLimits.CellsBase"/>.</summary>
     internal long Cells => ((long)Count * JsonPathLimits.MatchCells) + _positionCount;
 
-    /// <summary>The value of a match.</summary>
+    /// <summary>The JSON value of the path match at an index.</summary>
     public JsonValue this[int index] => _matches[index].Value;
 
     /// <summary>The positions that lead from the root to a match; empty if locations were not asked for.</summary>
@@ -43,7 +43,7 @@ public sealed class JsonMatches
             _order = new int[_matches.Length];
         }
 
-        // Most paths select in the document's order, which is the opposite one.
+        // Most JSON paths select in document order, and the edit order is its reverse.
         Span<int> order = _order.AsSpan(0, Count);
         bool isSorted = true;
         for (int i = 0; i < order.Length; i++)

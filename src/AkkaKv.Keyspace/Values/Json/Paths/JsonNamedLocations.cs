@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>Locations that are kept by the names of their members, so that they can be looked for again after any edit.</summary>
+/// <summary>Locations in a JSON document, stored by member name rather than position so that they can be found again after any edit.</summary>
 public sealed class JsonNamedLocations
 {
     private const int KeptLength = 4096;
@@ -13,7 +13,7 @@ public sealed class JsonNamedLocations
     private readonly List<int> _ends = [];
     private readonly List<byte> _names = [];
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of stored JSON locations.</summary>
     public int Count => _ends.Count;
 
     /// <summary>Adds a location of <paramref name="document"/>, and returns how many bytes that has taken.</summary>
@@ -32,10 +32,10 @@ public sealed class JsonNamedLocations
         return (location.Length * 8L) + (_names.Count - namesBefore);
     }
 
-    /// <summary>Looks for the one at <paramref name="index"/> in the document as it is now.</summary>
-    /// <param name="index">Which one.</param>
-    /// <param name="document">The root.</param>
-    /// <param name="location">Gets the positions; it has room for <see cref="JsonLimits.DepthMax"/>.</param>
+    /// <summary>Finds the stored location at <paramref name="index"/> in the current JSON document.</summary>
+    /// <param name="index">The index of the stored location to find.</param>
+    /// <param name="document">The root value of the JSON document.</param>
+    /// <param name="location">Receives the child positions from the root to the value; must have room for <see cref="JsonLimits.DepthMax"/>.</param>
     /// <param name="depth">The number of positions written.</param>
     public bool TryFind(int index, JsonValue document, Span<int> location, out int depth)
     {

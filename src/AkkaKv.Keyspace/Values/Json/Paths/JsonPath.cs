@@ -25,13 +25,13 @@ public sealed class JsonPath
     private int _errorPosition;
     private string _errorReason = "";
 
-    /// <summary>Whether it is in the legacy dialect. Also known after a failure.</summary>
+    /// <summary>Whether the JSON path is in the legacy dialect. Also valid after parsing has failed.</summary>
     public bool IsLegacy { get; private set; }
 
-    /// <summary>Whether it selects the document itself.</summary>
+    /// <summary>Whether the JSON path selects the document's root.</summary>
     public bool IsRoot => FirstStep == PathNode.None;
 
-    /// <summary>Whether it consists of single names and indexes, and so selects one value at most.</summary>
+    /// <summary>Whether the JSON path consists only of single names and indexes, and so selects at most one value.</summary>
     public bool IsDefinite { get; private set; }
 
     internal int FirstStep { get; private set; } = PathNode.None;
@@ -86,7 +86,7 @@ public sealed class JsonPath
         return $"Error occurred on position {_errorPosition}, \"{shown}\", {_errorReason}.";
     }
 
-    /// <summary>The name that a definite path ends with. False: it is the root, or ends with an index.</summary>
+    /// <summary>Gets the member name that a definite JSON path ends with. False if the path is the root or ends with an index.</summary>
     public bool TryGetLastName(out ReadOnlySpan<byte> name)
     {
         bool endsWithName = _nodeCount > 0 && _nodes[_nodeCount - 1].Kind == PathNodeKind.Member;
@@ -123,7 +123,7 @@ public sealed class JsonPath
         return _nodeCount++;
     }
 
-    /// <summary>Notes an error; always false.</summary>
+    /// <summary>Records a syntax error in the JSON path, and returns false.</summary>
     internal bool Fail(int position, string reason)
     {
         (_errorPosition, _errorReason) = (position, reason);

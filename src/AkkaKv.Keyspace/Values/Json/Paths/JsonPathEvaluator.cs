@@ -22,7 +22,7 @@ public sealed class JsonPathEvaluator
     private JsonPath _path = new();
     private bool _keepsLocations;
 
-    /// <summary>An evaluator without a document.</summary>
+    /// <summary>Creates a JSON path evaluator that has no document yet.</summary>
     public JsonPathEvaluator() => _comparison = new FilterComparison(_budget);
 
     /// <summary>The values that the last path selected.</summary>
@@ -35,9 +35,9 @@ public sealed class JsonPathEvaluator
     internal long StepsSpent => _budget.StepsSpent;
 
     /// <summary>Switches to the first document of a command. All paths that follow share one budget of steps.</summary>
-    /// <param name="document">Its root.</param>
+    /// <param name="document">The root value of the JSON document.</param>
     /// <param name="isLimited">False for paths that another server has accepted, and which must therefore be evaluated whatever they cost.</param>
-    /// <param name="stepsBase">The steps beside those that the document's size allows.</param>
+    /// <param name="stepsBase">The base allowance of evaluation steps, in addition to those that the document's size allows.</param>
     public void Begin(JsonValue document, bool isLimited = true, long stepsBase = JsonPathLimits.StepsBase)
     {
         _document = document;
@@ -71,10 +71,10 @@ public sealed class JsonPathEvaluator
     /// <summary>Selects the parent of a definite path's target into <see cref="Matches"/>, with its location, if it exists.</summary>
     public void SelectParent(JsonPath path) => SelectDefinite(path, withLocations: true, isParent: true);
 
-    /// <summary>Charges work that a command does for its matches. False: see <see cref="Failure"/>.</summary>
+    /// <summary>Charges a command's work on its path matches to the step budget. Returns false and sets <see cref="Failure"/> if the budget is exhausted.</summary>
     public bool TrySpend(long steps) => _budget.TrySpend(steps);
 
-    /// <summary>Releases oversized buffers.</summary>
+    /// <summary>Releases the JSON path evaluator's oversized buffers.</summary>
     public void Trim()
     {
         Matches.Trim();
@@ -85,7 +85,7 @@ public sealed class JsonPathEvaluator
         }
     }
 
-    /// <summary>A negative index counts from the end. Unlike in RFC 9535, one before the first element means the first.</summary>
+    /// <summary>Clamps a JSON path's array index; a negative index counts from the end. Unlike in RFC 9535, an index before the first element means the first.</summary>
     private static int ClampIndex(int index, int count) => index < 0 ? Math.Max(index + count, 0) : Math.Min(index, count);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -107,7 +107,7 @@ public sealed class JsonPathEvaluator
         return child.Exists;
     }
 
-    /// <summary>Needs no budget: it takes no more steps than the document is deep.</summary>
+    /// <summary>Selecting a definite path needs no step budget, because it takes no more steps than the document is deep.</summary>
     private void SelectDefinite(JsonPath path, bool withLocations, bool isParent)
     {
         Matches.Clear();
@@ -125,7 +125,7 @@ public sealed class JsonPathEvaluator
         Matches.Add(value, _location.AsSpan(0, withLocations ? depth : 0));
     }
 
-    /// <summary>Applies the steps from <paramref name="at"/> on to <paramref name="value"/>.</summary>
+    /// <summary>Applies the JSON path's steps, from node <paramref name="at"/> on, to <paramref name="value"/>.</summary>
     private void Walk(int at, JsonValue value, int depth)
     {
         if (!_budget.TrySpend(1))
@@ -188,7 +188,7 @@ public sealed class JsonPathEvaluator
         int passed = 0;
         for (long position = ClampIndex(step.First, count); position < end && !_budget.HasFailed; position += step.Number)
         {
-            // An array that may be packed is passed once, instead of being searched for each element.
+            // An array that may be packed is traversed once, instead of being searched for each selected element.
             for (; count <= JsonTag.PackedMax && passed <= position; passed++)
             {
                 elements.MoveNext();

@@ -3,7 +3,7 @@ namespace AkkaKv.Keyspace.Values.Json.Paths;
 /// <summary>Why the evaluation of a path was aborted.</summary>
 public enum JsonPathFailure
 {
-    /// <summary>The evaluation did not fail.</summary>
+    /// <summary>The evaluation of the JSON path did not fail.</summary>
     None,
 
     /// <summary>The path took more steps than the document's size allows.</summary>
@@ -31,7 +31,7 @@ internal sealed class PathBudget
 
     public bool HasFailed => Failure != JsonPathFailure.None;
 
-    /// <summary>The steps of a limited evaluation so far, counted up to those that it has in any document.</summary>
+    /// <summary>The steps that a limited path evaluation has spent so far, capped at the base allowance.</summary>
     public long StepsSpent => _isMeasured ? _stepsBase : _stepsBase - _stepsLeft;
 
     public void Begin(JsonValue document, bool isLimited, long stepsBase = JsonPathLimits.StepsBase)
@@ -49,10 +49,10 @@ internal sealed class PathBudget
     /// </summary>
     public bool TrySpendOnSearch(int count) => TrySpend(1 + (count <= JsonTag.PackedMax ? count / 4 : 0));
 
-    /// <summary>Takes <paramref name="steps"/>. False: there are not as many, or the evaluation has failed before.</summary>
+    /// <summary>Charges <paramref name="steps"/> to the path evaluation's budget. False if too few are left or the evaluation has already failed.</summary>
     public bool TrySpend(long steps) => (_stepsLeft -= steps) >= 0 || TryExtend();
 
-    /// <summary>Whether the matches of a path may take <paramref name="cells"/>.</summary>
+    /// <summary>Whether a JSON path's matches of size <paramref name="cells"/> are within the limit.</summary>
     public bool HasRoomFor(long cells)
     {
         if (cells <= JsonPathLimits.CellsBase)
@@ -65,7 +65,7 @@ internal sealed class PathBudget
         return fits || Fail(JsonPathFailure.TooManyMatches);
     }
 
-    /// <summary>Ends the evaluation; always false.</summary>
+    /// <summary>Aborts the JSON path evaluation with a failure, and returns false.</summary>
     public bool Fail(JsonPathFailure failure)
     {
         Failure = HasFailed ? Failure : failure;

@@ -3,37 +3,37 @@ namespace AkkaKv.Keyspace.Values.Json.Paths;
 /// <summary>The kinds of the parts of a compiled path, with the meaning of a <see cref="PathNode"/>'s operands.</summary>
 internal enum PathNodeKind : byte
 {
-    /// <summary>The member whose name is the Second bytes at First in the path's text.</summary>
+    /// <summary>A path step that selects an object member. The operands First and Second are the offset and length of the name in the path's text.</summary>
     Member,
 
-    /// <summary>The element at First; a negative index counts from the end.</summary>
+    /// <summary>A path step that selects the array element whose index is the operand First; a negative index counts from the end.</summary>
     Element,
 
-    /// <summary>The members or the elements of the list that begins at node First.</summary>
+    /// <summary>A path step that selects several members or elements, given by the list that begins at node First.</summary>
     Union,
 
-    /// <summary>The elements from First to before Second, Number apart.</summary>
+    /// <summary>A path step that selects an array slice. The operands First, Second and Number are its start, exclusive end and stride.</summary>
     Slice,
 
-    /// <summary>All children.</summary>
+    /// <summary>A path step that selects all elements or members.</summary>
     Wildcard,
 
-    /// <summary>The value and all its descendants.</summary>
+    /// <summary>A path step that selects a value and all its descendants.</summary>
     Descent,
 
-    /// <summary>The children for which the condition at node First holds.</summary>
+    /// <summary>A path step that selects the children that satisfy the filter condition at node First.</summary>
     Filter,
 
-    /// <summary>One of the conditions of the list that begins at node First holds.</summary>
+    /// <summary>A filter condition that holds if any condition in the list starting at node First holds.</summary>
     Or,
 
-    /// <summary>All conditions of the list that begins at node First hold.</summary>
+    /// <summary>A filter condition that holds if all conditions in the list starting at node First hold.</summary>
     And,
 
-    /// <summary>The term at node First has a value.</summary>
+    /// <summary>A filter condition that holds if the term at node First has a value.</summary>
     Exists,
 
-    /// <summary>The first of the comparisons of the terms at the nodes First and Second.</summary>
+    /// <summary>A filter's equality test. This and the following comparisons apply to the terms at the nodes First and Second.</summary>
     Equal,
     NotEqual,
     Less,
@@ -42,22 +42,22 @@ internal enum PathNodeKind : byte
     GreaterOrEqual,
     Like,
 
-    /// <summary>The values that the steps from node First select in the tested value.</summary>
+    /// <summary>A filter term: the path that starts at node First, applied to the value being tested (<c>@</c>).</summary>
     FromCurrent,
 
-    /// <summary>The values that the steps from node First select in the document.</summary>
+    /// <summary>A filter term: the path that starts at node First, applied to the document's root (<c>$</c>).</summary>
     FromRoot,
 
-    /// <summary>A string, kept as the name of a <see cref="Member"/> is.</summary>
+    /// <summary>A string literal in a filter, stored like the name of a <see cref="Member"/> step.</summary>
     Text,
 
-    /// <summary>The integer Number.</summary>
+    /// <summary>An integer literal in a filter, stored in the node's Number field.</summary>
     Integer,
 
-    /// <summary>The double whose bits are Number.</summary>
+    /// <summary>A float literal in a filter, whose bits are stored in the node's Number field.</summary>
     Float,
 
-    /// <summary>True if Number is 1.</summary>
+    /// <summary>A boolean literal in a filter: true if the node's Number field is 1.</summary>
     Boolean,
     Null,
 }
@@ -65,7 +65,7 @@ internal enum PathNodeKind : byte
 /// <summary>A step, a condition or a term of a compiled path.</summary>
 internal struct PathNode
 {
-    /// <summary>The end of a list.</summary>
+    /// <summary>The node index that marks the end of a list of path nodes.</summary>
     public const int None = -1;
 
     public PathNodeKind Kind;

@@ -16,10 +16,10 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
 
     public readonly JsonPath Path = path;
 
-    /// <summary>The next byte to read; the first is the dollar sign.</summary>
+    /// <summary>The offset of the next byte to parse in the JSON path. Offset 0 is the dollar sign.</summary>
     public int Position = 1;
 
-    /// <summary>How many parentheses are open.</summary>
+    /// <summary>The number of open parentheses at the parser's position.</summary>
     public int Parentheses;
 
     private int _filters;
@@ -29,7 +29,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
 
     public readonly ReadOnlySpan<byte> Text => _text;
 
-    /// <summary>The byte at the position; 0 at the end, which is no token either.</summary>
+    /// <summary>The path's byte at the parser's position; 0 at the end, which starts no token.</summary>
     public readonly byte Current => (uint)Position < (uint)_text.Length ? _text[Position] : (byte)0;
 
     public bool TryReadPath(out int first) => TryReadSteps(out first) && (Position == _text.Length || Fail("expected one of the following: '.', '..', '['"));
@@ -65,7 +65,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
         }
     }
 
-    /// <summary>Puts <paramref name="node"/> at the end of a list.</summary>
+    /// <summary>Appends <paramref name="node"/> to a linked list of path nodes.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly void Append(ref int first, ref int last, int node)
     {
@@ -93,7 +93,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
         return Current;
     }
 
-    /// <summary>Passes <paramref name="token"/> if it comes next.</summary>
+    /// <summary>Consumes <paramref name="token"/> if it comes next in the path.</summary>
     public bool Accept(ReadOnlySpan<byte> token)
     {
         bool isNext = Peek() == token[0] && Text[Position..].StartsWith(token);
@@ -101,7 +101,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
         return isNext;
     }
 
-    /// <summary>Passes <paramref name="token"/> if it comes next.</summary>
+    /// <summary>Consumes the character <paramref name="token"/> if it comes next in the path.</summary>
     public bool Accept(char token)
     {
         bool isNext = Peek() == token;
@@ -125,7 +125,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
                 Position++;
                 node = Path.Add(kind, start, end - start);
 
-                // A name may become part of a document.
+                // A member name in a path must be valid UTF-8, because it may become part of a document.
                 return Utf8.IsValid(_text[start..end]) || Path.Fail(start, "expected a string in UTF-8");
             }
 
@@ -225,7 +225,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
         return hasStart ? TryReadUnion(ref step) : Fail(ExpectedSelector);
     }
 
-    /// <summary>Reads what follows a first name or index. RedisJSON has no unions of both, or of slices.</summary>
+    /// <summary>Parses the rest of a JSON path union after its first name or index. RedisJSON has no unions that mix names and indexes, or contain slices.</summary>
     private bool TryReadUnion(ref int step)
     {
         int first = step;

@@ -6,10 +6,10 @@ namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 /// <summary>The code points that a character, an escape or a class of a pattern stands for.</summary>
 internal sealed class CharacterSet
 {
-    // In the order of UnicodeCategory.
+    // The two-letter names of the Unicode general categories, in the order of UnicodeCategory.
     private const string CategoryNames = "LuLlLtLmLoMnMcMeNdNlNoZsZlZpCcCfCsCoPcPdPsPePiPfPoSmScSkSoCn";
 
-    // Pairs of the first and the last character of a range.
+    // The named character classes of regular expressions. Each range is written as its first and last character.
     private static readonly (string Name, string Ranges)[] NamedClasses =
     [
         ("alnum", "09AZaz"), ("alpha", "AZaz"), ("ascii", "\0\x7F"), ("blank", "\t\t  "), ("cntrl", "\0\x1F\x7F\x7F"), ("digit", "09"), ("graph", "!~"),
@@ -36,7 +36,7 @@ internal sealed class CharacterSet
     public static bool IsWord(Rune rune) => Rune.GetUnicodeCategory(rune)
         is <= UnicodeCategory.LetterNumber or UnicodeCategory.ConnectorPunctuation;
 
-    /// <summary>A class such as <c>alpha</c>; null if there is none of that name.</summary>
+    /// <summary>Gets the test for a named character class such as <c>alpha</c>; null if the name is unknown.</summary>
     public static Predicate<Rune>? OfName(string name) => Array.Find(NamedClasses, known => known.Name == name).Ranges is { } ranges
         ? rune => IsInRanges(ranges, rune.Value)
         : null;

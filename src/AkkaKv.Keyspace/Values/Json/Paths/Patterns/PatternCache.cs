@@ -2,7 +2,7 @@ using System.Text;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 
-/// <summary>The regular expressions that filters have used last.</summary>
+/// <summary>Caches the compiled regular expressions that JSON path filters have used most recently.</summary>
 /// <remarks>
 /// A pattern is charged for its compilation at its first use in a command, also if it is still there from an earlier one: the outcome of a command
 /// must not depend on what the server has done before.
@@ -15,11 +15,11 @@ internal sealed class PatternCache(PathBudget budget)
     /// <summary>The state limit for patterns that another server has accepted. RedisJSON rejects patterns of about this size.</summary>
     private const int ForeignStatesMax = 1 << 19;
 
-    // The most recently used one first.
+    // The cached regular expressions, most recently used first.
     private readonly List<Pattern> _patterns = [];
     private readonly PatternMatcher _matcher = new(budget);
 
-    /// <summary>How many of the first patterns have been charged for.</summary>
+    /// <summary>How many patterns at the front of the cache the current command's budget has already been charged for.</summary>
     private int _paid;
 
     public void Begin() => _paid = 0;

@@ -5,13 +5,13 @@ namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 /// <summary>The kinds of states in a pattern's automaton. The kinds from TextStart on are assertions, which lead to the next state if they hold.</summary>
 internal enum PatternStateKind : byte
 {
-    /// <summary>Takes a character of its set.</summary>
+    /// <summary>An automaton state that consumes one character from its character set.</summary>
     Character,
 
-    /// <summary>Leads to the next state and to the one at its distance.</summary>
+    /// <summary>An automaton state that branches to the next state and to the state at its relative distance.</summary>
     Fork,
 
-    /// <summary>Leads to the state at its distance.</summary>
+    /// <summary>An automaton state that jumps to the state at its relative distance.</summary>
     Jump,
     TextStart,
     TextEnd,
@@ -43,10 +43,10 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
     /// <summary>Whether the pattern was given up because it has more states than allowed.</summary>
     public bool IsTooLarge { get; private set; }
 
-    /// <summary>How many states were written, including discarded ones.</summary>
+    /// <summary>The number of automaton states compiled so far, including discarded ones.</summary>
     public long Size => _states.Count + _removed;
 
-    /// <summary>Null if the pattern is invalid or too large.</summary>
+    /// <summary>Compiles the regular expression to automaton states. Returns null if the pattern is invalid or too large.</summary>
     public PatternState[]? Compile()
     {
         ReadAlternatives(depth: 0);
@@ -142,7 +142,7 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
         }
         else if (_text.Accept("?") && !ReadFlags())
         {
-            // Flags that stand alone hold to the end of the enclosing group.
+            // A regular expression's standalone flags, such as (?i), apply until the end of the enclosing group.
             return;
         }
 
@@ -154,7 +154,7 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
         }
     }
 
-    /// <summary>Returns whether the group has a content after its flags.</summary>
+    /// <summary>Reads the flags of a regular expression's group. Returns whether the group has content after the flags.</summary>
     private bool ReadFlags()
     {
         for (bool isOn = true; ;)
@@ -204,7 +204,7 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
         return int.TryParse(bounds[0], NumberStyles.None, CultureInfo.InvariantCulture, out least) && (most >= least || bounds[^1].Length == 0);
     }
 
-    /// <summary>Writes the states from <paramref name="start"/> on as often as they may occur.</summary>
+    /// <summary>Expands a quantifier by repeating the automaton states from <paramref name="start"/> on.</summary>
     private void Repeat(int start, int least, int? most)
     {
         List<PatternState> atom = _states[start..];

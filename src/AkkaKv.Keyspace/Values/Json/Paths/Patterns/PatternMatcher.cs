@@ -6,10 +6,7 @@ namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 /// Runs the automaton of a pattern over a text, in all its possible states at once. A character visits each state once at most, and each visit is charged
 /// to the budget.
 /// </summary>
-/// <remarks>
-/// The engines of .NET can only be stopped by the clock, which would let servers decide differently. Even the one without backtracking takes seconds for
-/// <c>(a{1,20}){20}b</c> in 600 characters.
-/// </remarks>
+/// <remarks>.NET's regular expression engines can only be stopped by a timeout, which would let servers decide differently. Even the engine without backtracking takes seconds for <c>(a{1,20}){20}b</c> in 600 characters.</remarks>
 internal sealed class PatternMatcher(PathBudget budget)
 {
     private int[] _pending = [];
@@ -81,7 +78,7 @@ internal sealed class PatternMatcher(PathBudget budget)
         }
     }
 
-    /// <summary>Follows the pending states to those that wait for a character. True: one leads to the end.</summary>
+    /// <summary>Follows the automaton's pending states to the states that consume a character. Returns true if the pattern has matched.</summary>
     private bool Spread(PatternState[] states, Rune? before, Rune? after, out int waitingCount, out long steps)
     {
         for ((waitingCount, steps) = (0, 1); _pendingCount > 0; steps++)

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 /// <summary>Reads the characters, escapes and classes of a pattern. After an error the position is at the end.</summary>
 internal sealed class PatternText(string text)
 {
-    /// <summary>How deep groups and classes nest, as in RedisJSON.</summary>
+    /// <summary>The maximum nesting depth of groups and classes in a regular expression, as in RedisJSON.</summary>
     public const int NestingMax = 250;
 
     private int _at;
@@ -26,10 +26,10 @@ internal sealed class PatternText(string text)
         return isNext;
     }
 
-    /// <summary>Reads up to <paramref name="end"/> and passes it.</summary>
+    /// <summary>Reads the pattern's text up to <paramref name="end"/>, and skips that delimiter.</summary>
     public string ReadUntil(string end) => Take(Rest.IndexOf(end), end.Length);
 
-    /// <summary>Reads this many characters, and passes <paramref name="skipped"/> more.</summary>
+    /// <summary>Reads the pattern's next <paramref name="length"/> characters, and skips <paramref name="skipped"/> more.</summary>
     public string Take(int length, int skipped = 0)
     {
         if ((uint)length > (uint)Rest.Length)
@@ -71,7 +71,7 @@ internal sealed class PatternText(string text)
         return IgnoresCase ? rune => set(rune) || set(Rune.ToLowerInvariant(rune)) || set(Rune.ToUpperInvariant(rune)) : set;
     }
 
-    /// <param name="depth">How many classes are open.</param>
+    /// <param name="depth">The nesting depth of the character classes that are open.</param>
     private Predicate<Rune> ReadMember(int depth)
     {
         if (depth > 0 && Accept("[:"))
