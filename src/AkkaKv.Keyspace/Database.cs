@@ -375,7 +375,7 @@ public sealed class Database
     /// </summary>
     public void DeferExpiry(Entry entry) => Contents.Expiry.Defer(entry.Block);
 
-    /// <summary>As <see cref="DeferExpiry"/>, for a hash in the order of <see cref="NextExpiringHash"/>.</summary>
+    /// <summary>Moves a hash to the end of the field expiry order of <see cref="NextExpiringHash"/>, as <see cref="DeferExpiry"/> does for a key.</summary>
     public void DeferFieldExpiry(ReadOnlySpan<byte> key) => Contents.ExpiringHashes.Defer(key);
 
     /// <summary>Puts keys whose expiry was deferred back into the expiry order, examining at most <paramref name="positions"/> keys. Returns false if no deferred key was left.</summary>

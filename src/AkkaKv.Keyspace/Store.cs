@@ -29,7 +29,7 @@ public sealed class Store : IDisposable
 
     /// <param name="databaseCount">The number of databases, at least 1.</param>
     /// <param name="hashSeed">Seeds the hash function.</param>
-    /// <param name="guarded">Poisons freed memory and throws at wrong uses of it: for tests, slow.</param>
+    /// <param name="guarded">Whether the store poisons freed memory and throws when it is misused. For tests only, because it is slow.</param>
     /// <param name="source">The source of the store's memory; null for the operating system.</param>
     /// <param name="freesElsewhere">Disposes freed memory on another thread; if null, memory is returned at once.</param>
     internal Store(int databaseCount, ulong hashSeed, bool guarded, MemorySource? source = null, Action<DetachedMemory>? freesElsewhere = null)

@@ -24,7 +24,7 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
     private readonly SortedDictionary<nuint, Stack<nint>> _blocks = [];
     private nuint _bytes;
 
-    /// <summary>The low-water mark of cached bytes since the last release. That amount was not needed.</summary>
+    /// <summary>The low-water mark of cached bytes since the last release, which is the amount that the cache did not need.</summary>
     private nuint _leastBytes;
 
     /// <summary>The actual block size for a request of <paramref name="size"/> bytes. Untouched pages take no memory.</summary>

@@ -26,7 +26,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     private bool _disposed;
 
     /// <param name="context">The state shared with the store's other heaps.</param>
-    /// <param name="guarded">Poisons freed blocks and checks every free: for tests, at a large cost.</param>
+    /// <param name="guarded">Whether the heap poisons freed blocks and checks every free. For tests only, because it is slow.</param>
     public NativeHeap(HeapContext context, bool guarded = false)
     {
         _context = context;
@@ -40,7 +40,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     {
     }
 
-    /// <summary>Bytes in use: blocks at their full size, headers of pages and blocks, tables.</summary>
+    /// <summary>Bytes of the heap in use: blocks at their full size, headers of pages and blocks, and tables.</summary>
     public long UsedBytes { get; private set; }
 
     /// <summary>The snapshot marks of a new entry, which every running snapshot treats as already visited.</summary>

@@ -38,7 +38,7 @@ internal sealed class ElementWalks<TWalk>(NativeHeap heap, byte bit, Func<EntryB
         return _waiting.TryDequeue(out next) || !_isScanned;
     }
 
-    /// <summary>Stops tracking an element that has been visited or is about to be freed.</summary>
+    /// <summary>Stops tracking the snapshot iteration of a group or consumer that has been visited or is about to be freed.</summary>
     public unsafe void Forget(TWalk walk) => _begun.Remove((nint)walk.Element.Address);
 
     private unsafe void BeginIfUnseen(EntryBlock element)

@@ -27,7 +27,7 @@ internal sealed unsafe class ListWalk : ValueWalk
         Count = _nodes.Length;
     }
 
-    /// <summary>Copies a node that is about to change or to be freed, if the walk has not seen it.</summary>
+    /// <summary>Copies a list node that is about to be changed or freed, if the snapshot has not visited it.</summary>
     public void BeforeChange(ListNode node)
     {
         if (!IsUnseen(node.SnapshotMarks))

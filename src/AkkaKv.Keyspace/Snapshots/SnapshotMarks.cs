@@ -14,7 +14,7 @@ internal sealed class SnapshotMarks(NativeHeap heap, KeyHasher hasher)
     private readonly DatabaseSnapshot?[] _walking = new DatabaseSnapshot?[Max];
     private byte _used;
 
-    /// <summary>Whether another snapshot can begin.</summary>
+    /// <summary>Whether a mark bit is free, so that another snapshot can begin.</summary>
     public bool HasFree => _used != byte.MaxValue;
 
     /// <summary>Registers a snapshot and returns its bit. All existing entries count as unvisited; later entries are not part of it.</summary>

@@ -44,7 +44,7 @@ public readonly ref struct StreamGroupPart
     /// <summary>The name of the group or consumer.</summary>
     public ReadOnlySpan<byte> Name { get; internal init; }
 
-    /// <summary>How many deliveries or consumers follow.</summary>
+    /// <summary>How many pending entries or consumers follow this part of the consumer group.</summary>
     public long Count { get; internal init; }
 
     /// <summary>The last entry that was delivered to the group.</summary>

@@ -63,9 +63,7 @@ internal sealed unsafe class StreamGroupWalk : PendingEntriesWalk
         walk.BeforeRemoval();
     }
 
-    /// <summary>
-    /// The next part of the group, of kind <see cref="StreamGroupPartKind.None"/> if nothing was found this time; false when all has been visited.
-    /// </summary>
+    /// <summary>Gets the consumer group's next part, of kind <see cref="StreamGroupPartKind.None"/> if this step found nothing. Returns false when the whole group has been visited.</summary>
     /// <param name="buffer">The buffer that receives the pending entries of the next part.</param>
     /// <param name="part">The next part of the consumer group.</param>
     public bool TryNext(Span<StreamDelivery> buffer, out StreamGroupPart part)

@@ -48,7 +48,7 @@ internal sealed unsafe class StreamWalk : ValueWalk
         _groups = new ElementWalks<StreamGroupWalk>(contents.Heap, bit, group => new StreamGroupWalk(group, contents.Heap, bit, heap));
     }
 
-    /// <summary>Copies a node that is about to change or to be freed, if the walk has not seen it.</summary>
+    /// <summary>Copies a stream node that is about to be changed or freed, if the snapshot has not visited it.</summary>
     public void BeforeChange(StreamBlock node)
     {
         if (!IsUnseen(node.SnapshotMarks))
@@ -76,7 +76,7 @@ internal sealed unsafe class StreamWalk : ValueWalk
     public void BeforeProducerChange(EntryBlock producer) => _producers.CopyIfUnseen(producer);
 
     /// <inheritdoc/>
-    /// <remarks>Each step visits one node, a few dozen deliveries, or one producer.</remarks>
+    /// <remarks>Each step of the snapshot visits one stream node, a few dozen pending entries, or one producer.</remarks>
     public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
         if (_next < _nodes.Length)

@@ -23,7 +23,7 @@ internal sealed unsafe class TableWalk : ValueWalk
         }
     }
 
-    /// <summary>Copies an element that is about to change, if the walk has not seen it.</summary>
+    /// <summary>Copies an element that is about to change, if the snapshot has not visited it.</summary>
     public void BeforeChange(EntryBlock element)
     {
         if (!IsUnseen(element.SnapshotMarks))
@@ -36,7 +36,7 @@ internal sealed unsafe class TableWalk : ValueWalk
     }
 
     /// <inheritdoc/>
-    /// <remarks>Each step visits one copy of a changed element, or the elements of one bucket.</remarks>
+    /// <remarks>Each step of the snapshot visits one copy of a changed element, or the elements of one bucket.</remarks>
     public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
         if (_changed.Count > 0)

@@ -59,7 +59,7 @@ internal static unsafe class TableIteration
         return cursor;
     }
 
-    /// <summary>An entry at random, each about equally likely; the table must not be empty.</summary>
+    /// <summary>Picks a random entry of a hash table, each about equally likely; the table must not be empty.</summary>
     public static Slot Random(HashTable table, ulong random)
     {
         // A bucket of k entries is accepted with probability k/12, so that entries in sparse buckets are not favoured. (Buckets of more than 12 are rare, and
@@ -164,7 +164,7 @@ internal static unsafe class TableIteration
         }
     }
 
-    /// <summary>As <see cref="Prefetch"/>, for both halves of a bucket that may have been split.</summary>
+    /// <summary>Prefetches for a scan's next steps while the table grows, covering both halves of a bucket that may have been split.</summary>
     private static void PrefetchWhileGrowing(HashTable table, ulong cursor)
     {
         if (!Sse.IsSupported)

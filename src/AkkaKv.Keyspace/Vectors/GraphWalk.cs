@@ -49,7 +49,7 @@ internal sealed unsafe class GraphWalk
     /// <param name="start">The node where the search starts: the graph's entry point, or a node near the query. It must be in the layer; null in an empty graph.</param>
     /// <param name="layer">The graph layer to search. Only in layer 0 may the graph change during the search.</param>
     /// <param name="ef">How many nearest nodes the search keeps.</param>
-    /// <param name="radius">Nodes within this distance are all followed and given a label, and do not count among the found ones.</param>
+    /// <param name="radius">The range query's radius. Nodes within this distance are all followed and labelled, and do not count among the nearest nodes kept.</param>
     /// <param name="effort">The most nodes whose links are followed.</param>
     public void Begin(GraphNode* start, int layer, int ef, float radius = float.NegativeInfinity, long effort = long.MaxValue)
     {

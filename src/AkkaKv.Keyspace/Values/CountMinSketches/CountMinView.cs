@@ -28,7 +28,7 @@ public readonly ref struct CountMinView
     /// <summary>The number of rows of the count-min sketch.</summary>
     public int Depth => Head.Depth;
 
-    /// <summary>The sum of all increments. It wraps around, as in Redis.</summary>
+    /// <summary>The sum of all increments of the count-min sketch. It wraps around, as in Redis.</summary>
     public long Total => Head.Total;
 
     internal ref CountMinHead Head => ref MemoryMarshal.AsRef<CountMinHead>(_bytes);

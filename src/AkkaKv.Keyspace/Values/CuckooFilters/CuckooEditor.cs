@@ -105,7 +105,7 @@ public readonly unsafe struct CuckooEditor
         Root->Chain.Append(_location.Heap, bytes, new CuckooBuckets((uint)(bytes / size), size));
     }
 
-    /// <summary>Overwrites the start of what <see cref="CuckooView.DataFrom"/> returns, which must be long enough.</summary>
+    /// <summary>Overwrites the cuckoo filter's buckets at an offset with a loaded chunk, which must fit into what <see cref="CuckooView.DataFrom"/> returns.</summary>
     public void Overwrite(long offset, ReadOnlySpan<byte> chunk)
     {
         _location.BeginChange();

@@ -39,7 +39,7 @@ public readonly unsafe struct CuckooView
         Expansion = _root->Expansion,
     };
 
-    /// <summary>True if the item was added and not deleted, or occasionally as a false positive.</summary>
+    /// <summary>Whether the cuckoo filter reports an item as present. False positives are possible.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Contains(CuckooItem.Of(item));
 
     /// <summary>An upper bound on how often the filter holds the item.</summary>

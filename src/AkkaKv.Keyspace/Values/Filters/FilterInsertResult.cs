@@ -12,6 +12,6 @@ public enum FilterInsertResult
     /// <summary>There is no room, and the filter was created not to grow.</summary>
     Full,
 
-    /// <summary>There is no room until the filter has grown. The caller decides whether it may.</summary>
+    /// <summary>The filter has no room until it gets another layer. The caller decides whether the filter may grow.</summary>
     NeedsLayer,
 }

@@ -220,7 +220,7 @@ internal static class JsonCborReader
 
     private static void WriteFloat(double value, JsonBuilder builder)
     {
-        // Infinite and NaN floats are loaded as null, as in Redis.
+        // Infinite and NaN floats are loaded as JSON null, as in Redis.
         if (double.IsFinite(value))
         {
             builder.Float(value);

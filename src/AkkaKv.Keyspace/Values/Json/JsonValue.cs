@@ -185,7 +185,7 @@ public readonly unsafe struct JsonValue
     public JsonChildren GetEnumerator() => new(_at);
 
     /// <summary>Whether two values have the same content, whatever the order of their members.</summary>
-    /// <param name="other">The other value. Pass a parsed value here: its objects have no index and are only enumerated.</param>
+    /// <param name="other">The JSON value to compare with. Pass a parsed value here, because its objects have no index and are only enumerated.</param>
     /// <param name="numbersByValue">Whether <c>1</c> equals <c>1.0</c>.</param>
     public bool DeepEquals(JsonValue other, bool numbersByValue = false) => JsonMeasures.AreEqual(this, other, numbersByValue);
 }

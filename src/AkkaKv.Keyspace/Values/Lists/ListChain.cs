@@ -217,7 +217,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         return true;
     }
 
-    /// <summary>Gives a node a block for more bytes of entries, all of them free at one side as far as possible.</summary>
+    /// <summary>Moves a list node to a larger block, with the free room at one side as far as possible.</summary>
     private ListNode Enlarge(ListNode node, int length, bool behind, int size)
     {
         var larger = ListNode.Create(heap, length);
@@ -321,7 +321,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         return node;
     }
 
-    /// <summary>Moves the entries from an offset on into a new node after this one.</summary>
+    /// <summary>Splits a list node by moving the entries from an offset on into a new node after it.</summary>
     private void Split(ListNode node, int at)
     {
         var count = 0;

@@ -57,7 +57,7 @@ public readonly unsafe ref struct SetEditor
         }
     }
 
-    /// <summary>Adds a member of another set. Returns whether it is new.</summary>
+    /// <summary>Adds a member that was read from another set. Returns whether the member is new.</summary>
     public bool Add(Element member)
     {
         if (!member.IsInteger)

@@ -227,7 +227,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         }
     }
 
-    /// <summary>Most score changes are too small to move an element past its neighbours.</summary>
+    /// <summary>Tries to change a score without moving the element in the tree. Most score changes are too small to move an element past its neighbours.</summary>
     private bool TryChangeInPlace(double score, EntryBlock element, double newScore)
     {
         var bound = new ElementBound(score, element.Key, behind: true);
@@ -240,7 +240,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         var position = node->Below(bound) - 1;
         Expect(position >= 0 && node->At(position)->Element.Address == element.Address);
 
-        // Parent branches hold a copy of a leaf's first slot, so a change to that slot must update them.
+        // A leaf's first slot cannot be changed in place, because parent branches hold a copy of it.
         if (position == 0)
         {
             return false;

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// <summary>Keeps the nodes of a <see cref="CountedTree"/> neither full nor nearly empty by splitting, merging and rebalancing siblings.</summary>
 internal static unsafe class TreeBalance
 {
-    /// <summary>Makes room in a full child of a branch that is not full itself; <paramref name="bound"/>: where something is to be added.</summary>
+    /// <summary>Makes room in a full child of a branch that is not full itself, for an insertion at <paramref name="bound"/>.</summary>
     public static void MakeRoom<TBound>(TreeNode* parent, int index, TBound bound, NativeHeap heap)
         where TBound : struct, ITreeBound, allows ref struct
     {
@@ -78,7 +78,7 @@ internal static unsafe class TreeBalance
         }
     }
 
-    // A sibling with less than an eighth free would soon be full again.
+    // Whether a sibling node has at least an eighth free. A fuller one would soon be full again.
     private static bool IsRoomy(TreeNode* node) => node->Count <= node->Capacity - (node->Capacity / 8);
 
     /// <summary>Moves the slots from <paramref name="at"/> on to a new right sibling.</summary>

@@ -155,7 +155,7 @@ internal unsafe struct TreeNode
         return sum;
     }
 
-    /// <summary>Moves a run of slots to another node of the same kind; returns how many elements that are.</summary>
+    /// <summary>Moves a run of slots to another tree node of the same kind, and returns the number of elements moved.</summary>
     public long MoveTo(TreeNode* target, int index, int count, int targetIndex)
     {
         Debug.Assert(target->_slotSize == _slotSize);

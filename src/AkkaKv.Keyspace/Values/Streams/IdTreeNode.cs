@@ -94,7 +94,7 @@ internal unsafe struct IdTreeNode
         return below < branch->Count && Ids(branch)[below] == id ? below : Math.Max(below - 1, 0);
     }
 
-    /// <summary>Puts an id at an index; the node is not full.</summary>
+    /// <summary>Inserts a stream id at an index of a tree node that is not full.</summary>
     public static void Insert(IdTreeNode* node, int index, StreamId id, nint value)
     {
         Debug.Assert(!node->IsFull && index <= node->Count);

@@ -107,7 +107,7 @@ public readonly unsafe struct StreamConsumer
     /// <summary>The consumer's first pending entry with at least this id.</summary>
     public PendingEntry SeekPending(StreamId id) => new(new IdTree(&State->Pending, null).Seek(id));
 
-    /// <summary>Whether two views refer to the same consumer.</summary>
+    /// <summary>Whether two views refer to the same stream consumer.</summary>
     public bool Is(StreamConsumer other) => Element.Address == other.Element.Address;
 }
 

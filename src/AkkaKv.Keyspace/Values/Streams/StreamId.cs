@@ -28,7 +28,7 @@ public readonly record struct StreamId(ulong Ms, ulong Sequence) : IComparable<S
     /// <inheritdoc/>
     public int CompareTo(StreamId other) => Ms == other.Ms ? Sequence.CompareTo(other.Sequence) : Ms.CompareTo(other.Ms);
 
-    /// <summary>The id after this one. False if this is the largest.</summary>
+    /// <summary>Gets the next larger stream id. False if this id is the largest.</summary>
     public bool TryNext(out StreamId next)
     {
         // The out parameter may alias this id.
@@ -37,7 +37,7 @@ public readonly record struct StreamId(ulong Ms, ulong Sequence) : IComparable<S
         return exists;
     }
 
-    /// <summary>The id before this one. False if this is the smallest.</summary>
+    /// <summary>Gets the next smaller stream id. False if this id is the smallest.</summary>
     public bool TryPrevious(out StreamId previous)
     {
         var exists = this != Min;

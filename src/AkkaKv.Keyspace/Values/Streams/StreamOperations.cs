@@ -90,7 +90,7 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
 
     internal override void Expand(Database database, Entry entry)
     {
-        // A stream has no compact encoding.
+        // A stream has no compact encoding, so there is nothing to convert.
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest)

@@ -33,7 +33,7 @@ public readonly unsafe struct IdempotentId
     /// <summary>Whether the idempotent id that was looked up exists.</summary>
     public bool Exists => !_element.IsNull;
 
-    /// <summary>The id as the producer gave it.</summary>
+    /// <summary>The idempotent id's text, as the producer sent it.</summary>
     public ReadOnlySpan<byte> Name => _element.Key;
 
     /// <summary>The id of the stream entry that was added with this idempotent id. The entry may have been deleted since.</summary>

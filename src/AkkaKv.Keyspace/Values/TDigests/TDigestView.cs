@@ -28,7 +28,7 @@ public readonly ref struct TDigestView
     /// <summary>Number of times that centroids were combined.</summary>
     public long Compressions => Head.Compressions;
 
-    /// <summary>The centroids that the last compression left, or that were loaded.</summary>
+    /// <summary>The count and weight of the centroids that the t-digest's last compression left, or that were loaded.</summary>
     public (int Count, long Weight) Merged => (Centroids.Length - Head.UnmergedCount, Head.Weight - Head.UnmergedWeight);
 
     /// <summary>The count and weight of the centroids added since the t-digest's last compression.</summary>

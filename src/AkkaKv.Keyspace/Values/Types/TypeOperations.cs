@@ -49,7 +49,7 @@ public abstract class TypeOperations
     /// <summary>Adds the content of the value to a digest, as Redis does (debug.c).</summary>
     internal abstract void Digest(Entry entry, ref ValueDigest digest);
 
-    /// <summary>The <see cref="RdbValueType"/> of what <see cref="Save"/> writes.</summary>
+    /// <summary>The <see cref="RdbValueType"/> under which <see cref="Save"/> writes the value.</summary>
     internal abstract byte RdbTypeOf(Entry entry);
 
     /// <summary>Writes the value as RDB files and DUMP have it. The entry may be one of a snapshot.</summary>

@@ -15,7 +15,7 @@ public interface IMatchCollector
     /// <summary>Whether an element of this rank could be among the results. A lower rank is a nearer element.</summary>
     bool Wants(long rank);
 
-    /// <summary>Takes an element that has passed the filter. If the set changes, the same one may come again.</summary>
+    /// <summary>Collects a vector set element that has passed the search's filter. If the set changes, the same element may be passed again.</summary>
     void Add(VectorElement element, float distance, long rank);
 }
 

@@ -5,15 +5,13 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>
-/// Loads what <see cref="VectorSetSaver"/> describes, with its graph. Nothing is linked before all nodes are there, since links also name later nodes.
-/// </summary>
+/// <summary>Loads a vector set with its graph, in the format that <see cref="VectorSetSaver"/> describes. No node is linked before all are loaded, because links also name later nodes.</summary>
 internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks blocks, ModuleFields fields)
 {
     // The most links that Redis accepts in a layer.
     private const int SavedLinksMax = 4 * VectorSetShape.MMax;
 
-    // For each node in the order of the file: its id there, and where its layers start in _links.
+    // For each graph node in file order: its id in the file, and where its layers start in _links.
     private readonly List<ulong> _savedIds = [];
     private readonly List<int> _starts = [];
 

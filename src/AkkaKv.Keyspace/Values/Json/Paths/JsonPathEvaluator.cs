@@ -52,7 +52,7 @@ public sealed class JsonPathEvaluator
         _budget.Continue(document);
     }
 
-    /// <summary>Puts what <paramref name="path"/> selects into <see cref="Matches"/>. False: see <see cref="Failure"/>.</summary>
+    /// <summary>Evaluates <paramref name="path"/> into <see cref="Matches"/>. Returns false and sets <see cref="Failure"/> if a limit is exceeded.</summary>
     public bool TrySelect(JsonPath path, bool withLocations)
     {
         if (path.IsDefinite)
