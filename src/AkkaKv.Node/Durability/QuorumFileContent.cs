@@ -14,7 +14,7 @@ namespace AkkaKv.Node.Durability;
 /// <param name="MarkedAt">The replication offset just after the last quorum mark.</param>
 /// <param name="EndedAt">The offset at which the node shut down cleanly; null while it runs and after a crash.</param>
 /// <param name="StreamDatabase">The database that the stream had selected at shutdown. Only older releases read it.</param>
-/// <param name="DurabilityLevel">The durability level of the writes that the node confirms.</param>
+/// <param name="KeptBy">The durability level of the writes that the node confirms.</param>
 /// <param name="Boot">The machine's boot id when the file was written.</param>
 /// <param name="KeptUntil">An offset that the append-only file had reached when quorum.json was written; null if unknown.</param>
 /// <param name="Earlier">The previous member states, oldest first. They are kept while the data files may still lack the last mark or replication id.</param>
