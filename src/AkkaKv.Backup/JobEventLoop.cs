@@ -51,7 +51,7 @@ internal sealed class JobEventLoop(Machine machine, ILog log) : SynchronizationC
 
     public override void Post(SendOrPostCallback d, object? state) => Post(() => d(state));
 
-    public Task DelayAsync(long delayMs, CancellationToken stop) => new LoopSignal(this).WaitAsync(delayMs, stop);
+    public Task DelayAsync(long delayMs, CancellationToken stop) => new EventLoopSignal(this).WaitAsync(delayMs, stop);
 
     /// <summary>Runs disk I/O or a long computation on a worker thread, outside the loop.</summary>
     public Task<T> OffloadAsync<T>(Func<T> work)

@@ -26,7 +26,7 @@ public sealed class CommandContext
         ChangedFields = new ChangedFields(this);
 
         // The session is a placeholder until the first command, so that handlers need no null check.
-        Session = new ClientSession(0, new NoHost(), "", "", 0);
+        Session = new ClientSession(0, new NullSessionHost(), "", "", 0);
         Row = engine.PingRow;
         Database = engine.Store[0];
     }
@@ -422,7 +422,7 @@ public sealed class CommandContext
         return Engine.Expiry.Fields.RemoveSome(database, key, NowMs);
     }
 
-    private sealed class NoHost : ISessionHost
+    private sealed class NullSessionHost : ISessionHost
     {
         public ConnectionBuffers Buffers => default;
 

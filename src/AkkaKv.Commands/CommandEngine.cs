@@ -20,14 +20,14 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands;
 
 /// <summary>
-/// Executes requests against a store, and owns the data, settings, sessions and statistics. <see cref="Dispatcher"/> handles each request. One thread at a time
+/// Executes requests against a store, and owns the data, settings, sessions and statistics. <see cref="RequestDispatcher"/> handles each request. One thread at a time
 /// uses an engine. It has no socket or clock of its own, and allocates nothing for a plain GET or SET.
 /// </summary>
 public sealed class CommandEngine : IDisposable
 {
     private static readonly KeyGrouping SlotGrouping = new(KeySlot.Count, KeySlot.Of);
 
-    private readonly Dispatcher _dispatcher;
+    private readonly RequestDispatcher _dispatcher;
     private readonly CommandRunner _runner;
     private readonly RequestPrefetcher _lookAhead;
     private bool _executing;
@@ -46,7 +46,7 @@ public sealed class CommandEngine : IDisposable
         Indexes = new IndexCatalog(this, randomSeed);
         Queries = new QueryScheduler(this);
         Events = new HostEvents(this);
-        Definitions = new ServerDefinitions(this);
+        Definitions = new NonKeyStateTransfer(this);
         store.Limits.CopyFrom(settings.Encodings);
         settings.Encodings = store.Limits;
         Access = AccessControl.Of(settings, Table);
@@ -57,7 +57,7 @@ public sealed class CommandEngine : IDisposable
         Replication = replication;
         Statistics = new ServerStatistics(Table.IdCount);
         SlowLog = new CommandLog(settings, Setting.SlowLogMaxLength);
-        Calls = new CallRecorder(this);
+        Calls = new CommandCallRecorder(this);
         Propagation = new Propagation(stream, replication, areRenamed: settings.Commands != Table);
         StartupMemory = store.UsedMemory;
         WatchedKeys = new WatchedKeys(store.DatabaseCount);
@@ -73,13 +73,13 @@ public sealed class CommandEngine : IDisposable
         ExecRow = Table.Find("exec"u8)!;
         PingRow = Table.Find("ping"u8)!;
         _runner = new CommandRunner(this);
-        _dispatcher = new Dispatcher(this, _runner);
+        _dispatcher = new RequestDispatcher(this, _runner);
         Scripts = new ScriptEngine(this, _runner);
         Waiting = new BlockedSessions(this);
         DemotedMasterClients = new DemotedMasterClients(this);
-        SuccessorForwarder = new SuccessorForwarder(this);
+        SuccessorForwarder = new NewMasterForwarder(this);
         ShardSettings = new ShardSettings(this);
-        ForeignKeys = new ForeignKeys(this);
+        ForeignKeys = new ForeignSlotKeys(this);
         MoveMarks = new SlotMoveMarks(this);
         Slots = new SlotOwnership(this);
         _lookAhead = new RequestPrefetcher(this);
@@ -119,7 +119,7 @@ public sealed class CommandEngine : IDisposable
     public CommandLog SlowLog { get; }
 
     /// <summary>Records the time and traffic of each command.</summary>
-    internal CallRecorder Calls { get; }
+    internal CommandCallRecorder Calls { get; }
 
     /// <summary>The pub/sub channels and their subscribers.</summary>
     public PubSubHub PubSub { get; }
@@ -163,7 +163,7 @@ public sealed class CommandEngine : IDisposable
     public SlotOwnership Slots { get; }
 
     /// <summary>Keys of slots that this shard does not have.</summary>
-    internal ForeignKeys ForeignKeys { get; }
+    internal ForeignSlotKeys ForeignKeys { get; }
 
     /// <summary>Which writes of the replication stream belong to a slot move.</summary>
     internal SlotMoveMarks MoveMarks { get; }
@@ -219,7 +219,7 @@ public sealed class CommandEngine : IDisposable
     public HostEvents Events { get; }
 
     /// <summary>Exports and imports users, functions, scripts and settings, for files and other nodes.</summary>
-    public ServerDefinitions Definitions { get; }
+    public NonKeyStateTransfer Definitions { get; }
 
     /// <summary>The random number source for eviction and for commands that choose at random.</summary>
     internal RandomSequence Random { get; }
@@ -234,7 +234,7 @@ public sealed class CommandEngine : IDisposable
     internal DemotedMasterClients DemotedMasterClients { get; }
 
     /// <summary>Requests forwarded to the new master after a handover.</summary>
-    internal SuccessorForwarder SuccessorForwarder { get; }
+    internal NewMasterForwarder SuccessorForwarder { get; }
 
     /// <inheritdoc cref="CommandRunner.EndedAtNanoseconds"/>
     public long CommandEndedAtNanoseconds => _runner.EndedAtNanoseconds;
@@ -343,7 +343,7 @@ public sealed class CommandEngine : IDisposable
             SessionTraffic traffic = session.Traffic;
             traffic.Requests++;
             traffic.Pipelines += follows ? 0 : 1;
-            traffic.RequestBytes += CallCost.SizeOf(request);
+            traffic.RequestBytes += CommandCallCost.SizeOf(request);
             traffic.ReplyBytes += Math.Max(0, session.Output.Length - replied);
             if (AwaitedKeys.HasReady)
             {

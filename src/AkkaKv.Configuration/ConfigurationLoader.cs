@@ -95,7 +95,7 @@ internal static partial class ConfigurationLoader
 
     private static LoadedConfiguration Complete(IDisk disk, SettingsLayer effective, HoconObject akka, List<string> problems)
     {
-        (ClusterMembership? member, AwaitedCluster? awaited) = MembershipLayer.Apply(disk, effective, problems);
+        (ClusterMembership? member, PendingClusterMembership? awaited) = ClusterMembershipSettingsLayer.Apply(disk, effective, problems);
         AutoAnnounceAddress.Fill(effective);
         NodeSettings settings = ReadSettings(disk, effective, problems);
         settings = WithMembership(settings, member, awaited);
@@ -139,7 +139,7 @@ internal static partial class ConfigurationLoader
         };
     }
 
-    private static NodeSettings WithMembership(NodeSettings settings, ClusterMembership? member, AwaitedCluster? awaited) =>
+    private static NodeSettings WithMembership(NodeSettings settings, ClusterMembership? member, PendingClusterMembership? awaited) =>
         awaited is null ? settings with { Membership = member } : settings.Awaiting(awaited);
 
     private static NodeSettings WithShardAssignment(IDisk disk, NodeSettings settings, List<string> problems)

@@ -123,13 +123,13 @@ public sealed class Database
             Contents.Expiry.EnsureRoom();
         }
 
-        var offered = value.Length >= LargeValue.LengthMin && Heap.Context.Offered is { } large && large.Holds(value) ? large : null;
+        var offered = value.Length >= LargeValueReceiveBuffer.LengthMin && Heap.Context.Offered is { } large && large.Holds(value) ? large : null;
         if (offered is null && slot.Exists && old.Type == DataType.String && ValueLocation.IsWorthKeeping(old, value.Length) && (old.HasExpirySpace || !expires)
             && !old.IsShared)
         {
             value.CopyTo(old.ValueRoom(value.Length));
             old.SetValueLength(value.Length);
-            old.Form = StringForm.Plain;
+            old.Form = StringEncodingHint.Plain;
             Contents.SetExpiry(old, expireAtMs);
             return new Entry(slot);
         }
@@ -177,7 +177,7 @@ public sealed class Database
         Contents.Marks.BeforeChange(block);
         value.CopyTo(block.ValueRoom(value.Length));
         block.SetValueLength(value.Length);
-        block.Form = StringForm.Plain;
+        block.Form = StringEncodingHint.Plain;
         return true;
     }
 
@@ -188,14 +188,14 @@ public sealed class Database
     public unsafe SharedValue? Share(Entry entry)
     {
         var block = entry.Block;
-        return block.ValueLength >= LargeValue.LengthMin && block.IsOutlined
+        return block.ValueLength >= LargeValueReceiveBuffer.LengthMin && block.IsOutlined
             ? new SharedValue(LargeBlock.Of(block.ValueAddress), block.ValueLength, Heap.Context.Source)
             : null;
     }
 
     /// <summary>
     /// Resizes a key's string value to <paramref name="length"/> bytes, creating the key if needed, and returns the value for writing. Existing bytes and the
-    /// expiry are kept; added bytes are zero. The form becomes <see cref="StringForm.Raw"/>.
+    /// expiry are kept; added bytes are zero. The form becomes <see cref="StringEncodingHint.Raw"/>.
     /// </summary>
     /// <exception cref="InvalidOperationException">The value is not a string.</exception>
     /// <exception cref="ArgumentOutOfRangeException">Key or value is longer than <see cref="MaxLength"/>.</exception>
@@ -230,7 +230,7 @@ public sealed class Database
             entry = location.Block;
         }
 
-        entry.Form = StringForm.Raw;
+        entry.Form = StringEncodingHint.Raw;
         var value = entry.Value;
         if (length > oldLength)
         {

@@ -48,7 +48,7 @@ public readonly unsafe struct Entry
     }
 
     /// <summary>How the string value was created.</summary>
-    public StringForm Form
+    public StringEncodingHint Form
     {
         get => _block.Form;
         set

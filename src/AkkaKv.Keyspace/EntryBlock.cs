@@ -55,9 +55,9 @@ internal readonly unsafe struct EntryBlock
 
     public DataType Type => (DataType)(*_block & 0xF);
 
-    public StringForm Form
+    public StringEncodingHint Form
     {
-        get => (StringForm)(*_block >> 4);
+        get => (StringEncodingHint)(*_block >> 4);
         set => *_block = (byte)((*_block & 0xF) | ((byte)value << 4));
     }
 
@@ -217,7 +217,7 @@ internal readonly unsafe struct EntryBlock
     }
 
     /// <summary>Allocates an entry that takes ownership of the offered value, without copying it.</summary>
-    public static EntryBlock CreateAround(NativeHeap heap, ReadOnlySpan<byte> key, LargeValue value, bool expirySpace)
+    public static EntryBlock CreateAround(NativeHeap heap, ReadOnlySpan<byte> key, LargeValueReceiveBuffer value, bool expirySpace)
     {
         var entry = CreateWide(heap, key, value.Length, expirySpace, sizeof(nint));
         entry.Outline(heap.AttachLarge(value.Take()));

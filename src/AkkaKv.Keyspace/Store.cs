@@ -163,13 +163,13 @@ public sealed class Store : IDisposable
 
     /// <summary>Allocates a receive buffer for a large value. Thread-safe.</summary>
     /// <exception cref="OutOfMemoryException">The system has no more memory.</exception>
-    public LargeValue CreateLargeValue(int length) => new(length, _heaps.Source);
+    public LargeValueReceiveBuffer CreateLargeValue(int length) => new(length, _heaps.Source);
 
     /// <summary>
     /// A received value in its own buffer. If exactly these bytes are stored as a string while it is offered, the store takes over the buffer instead of
     /// copying it.
     /// </summary>
-    public LargeValue? Offered
+    public LargeValueReceiveBuffer? Offered
     {
         get => _heaps.Offered;
         set => _heaps.Offered = value;
@@ -191,9 +191,9 @@ public sealed class Store : IDisposable
     }
 
     /// <summary>Reports the slab usage of each block size in use, by ascending size.</summary>
-    public IReadOnlyList<BlockSizeMemory> DescribeBlockSizes()
+    public IReadOnlyList<SlabSizeClassUsage> DescribeBlockSizes()
     {
-        var sizes = new List<BlockSizeMemory>();
+        var sizes = new List<SlabSizeClassUsage>();
         for (var i = 0; i < SizeClasses.Count; i++)
         {
             var size = SizeClasses.SizeOf(i);
@@ -206,7 +206,7 @@ public sealed class Store : IDisposable
 
             if (pages > 0)
             {
-                sizes.Add(new BlockSizeMemory(size, used, (pages * (SlabPage.PayloadSize / size)) - used, pages));
+                sizes.Add(new SlabSizeClassUsage(size, used, (pages * (SlabPage.PayloadSize / size)) - used, pages));
             }
         }
 

@@ -20,7 +20,7 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
     private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, Lookup> _lookups = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, HostNameLookup> _lookups = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>All addresses of a host, in the order in which to try them. An address literal is returned as it is.</summary>
     /// <exception cref="ConnectException">The name has no addresses, or the lookup has timed out.</exception>
@@ -81,7 +81,7 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
 
             if (!_lookups.TryGetValue(host, out var known))
             {
-                _lookups[host] = known = new Lookup(Run(host), now);
+                _lookups[host] = known = new HostNameLookup(Run(host), now);
             }
 
             return known.Result;
@@ -108,7 +108,7 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
         }
     }
 
-    private sealed class Lookup(Task<IPAddress[]> result, long startedAt)
+    private sealed class HostNameLookup(Task<IPAddress[]> result, long startedAt)
     {
         public Task<IPAddress[]> Result => result;
 

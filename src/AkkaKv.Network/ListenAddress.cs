@@ -27,6 +27,6 @@ public sealed record ListenAddress(string Host, bool IsOptional = false)
     {
         "*" when !isAlone => [IPAddress.Any],
         "::*" => [IPAddress.IPv6Any],
-        _ => [.. Endpoints.Resolve(Host, 0).Select(endPoint => endPoint.Address)],
+        _ => [.. BindEndpointResolver.Resolve(Host, 0).Select(endPoint => endPoint.Address)],
     };
 }

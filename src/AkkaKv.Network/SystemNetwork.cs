@@ -31,7 +31,7 @@ public sealed class SystemNetwork : INetwork
         new UnixAcceptor(path, permissions, group, backlog, socket => accepted(SystemSocket.Accepted(socket, null)));
 
     /// <inheritdoc/>
-    public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => Report(() => Addresses.AreSameHost(a, b, retryFor), done);
+    public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => Report(() => HostComparison.AreSameHost(a, b, retryFor), done);
 
     /// <inheritdoc/>
     public void IsOwnHost(string host, Action<bool> done) => Report(() => IsOwnHostAsync(host), done);

@@ -39,7 +39,7 @@ internal sealed class UnixAcceptor : IListener
             // Set group and permissions before any client can connect.
             if (group.Length > 0)
             {
-                FileGroup.Set(path, group);
+                UnixFileGroup.Set(path, group);
             }
 
             if (permissions != UnixFileMode.None && !OperatingSystem.IsWindows())

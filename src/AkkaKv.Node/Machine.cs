@@ -15,7 +15,7 @@ public sealed record Machine
         Random = SystemRandom.Instance,
         Workers = SystemWorkers.Instance,
         Disk = SystemDisk.Instance,
-        Beacons = SystemBeacons.Instance,
+        Beacons = SystemLivenessBeacons.Instance,
     };
 
     /// <summary>The machine's clocks.</summary>
@@ -37,5 +37,5 @@ public sealed record Machine
     public required IDisk Disk { get; init; }
 
     /// <summary>Detects that another process on this machine has ended; null if that is not available.</summary>
-    public IBeacons? Beacons { get; init; }
+    public IProcessLivenessBeacons? Beacons { get; init; }
 }

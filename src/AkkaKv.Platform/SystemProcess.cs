@@ -29,7 +29,7 @@ public sealed partial class SystemProcess : IProcess
     public (long Count, TimeSpan Pauses) Collections => (GC.CollectionCount(0), GC.GetTotalPauseDuration());
 
     /// <inheritdoc/>
-    public long ThreadProcessorNanoseconds => ThreadTime.OfThisThread();
+    public long ThreadProcessorNanoseconds => ThreadProcessorClock.OfThisThread();
 
     /// <inheritdoc/>
     public ProcessUsage MeasureUsage()
@@ -51,7 +51,7 @@ public sealed partial class SystemProcess : IProcess
             return wanted;
         }
 
-        if (SetLimit(OpenFiles, new Limit(needed, Math.Max(needed, limit.Max))) == 0)
+        if (SetLimit(OpenFiles, new ResourceLimit(needed, Math.Max(needed, limit.Max))) == 0)
         {
             return wanted;
         }
@@ -60,11 +60,11 @@ public sealed partial class SystemProcess : IProcess
     }
 
     [LibraryImport("libc", EntryPoint = "getrlimit")]
-    private static partial int GetLimit(int resource, out Limit limit);
+    private static partial int GetLimit(int resource, out ResourceLimit limit);
 
     [LibraryImport("libc", EntryPoint = "setrlimit")]
-    private static partial int SetLimit(int resource, in Limit limit);
+    private static partial int SetLimit(int resource, in ResourceLimit limit);
 
     /// <summary>The soft and the hard limit (struct rlimit).</summary>
-    private readonly record struct Limit(ulong Current, ulong Max);
+    private readonly record struct ResourceLimit(ulong Current, ulong Max);
 }

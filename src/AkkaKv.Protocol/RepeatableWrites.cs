@@ -4,7 +4,7 @@ using System.Text;
 namespace AkkaKv.Protocol;
 
 /// <summary>The options with which a write can safely run twice in a row.</summary>
-public enum RepeatRule
+public enum WriteRepeatRule
 {
     /// <summary>The write is never safe to run twice.</summary>
     Never,
@@ -32,28 +32,28 @@ public enum RepeatRule
 public static class RepeatableWrites
 {
     /// <summary>Maps a write command's name to the rule for when it can safely run twice.</summary>
-    public static FrozenDictionary<string, RepeatRule> Rules { get; } = new (string Names, RepeatRule Rule)[]
+    public static FrozenDictionary<string, WriteRepeatRule> Rules { get; } = new (string Names, WriteRepeatRule Rule)[]
     {
         ("del getex hdel hmset hset lset mset persist pfadd psetex sadd setex setrange srem unlink xack xdel zrem zremrangebylex zremrangebyscore",
-            RepeatRule.Always),
-        ("set", RepeatRule.ExpiryOnly),
-        ("expire expireat pexpire pexpireat", RepeatRule.NoCondition),
-        ("geoadd zadd", RepeatRule.NoLeadingOption),
-        ("json.set", RepeatRule.WholeDocument),
+            WriteRepeatRule.Always),
+        ("set", WriteRepeatRule.ExpiryOnly),
+        ("expire expireat pexpire pexpireat", WriteRepeatRule.NoCondition),
+        ("geoadd zadd", WriteRepeatRule.NoLeadingOption),
+        ("json.set", WriteRepeatRule.WholeDocument),
     }.SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Rule))).ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Classifies a write request as repeatable or not, according to its command's rule.</summary>
-    public static RequestEffects EffectsOf(this RepeatRule rule, in Arguments request) =>
-        rule != RepeatRule.Never && Allows(rule, request) ? RequestEffects.Overwrites : RequestEffects.Unrepeatable;
+    public static RequestEffects EffectsOf(this WriteRepeatRule rule, in Arguments request) =>
+        rule != WriteRepeatRule.Never && Allows(rule, request) ? RequestEffects.Overwrites : RequestEffects.Unrepeatable;
 
-    private static bool Allows(RepeatRule rule, in Arguments request) => rule switch
+    private static bool Allows(WriteRepeatRule rule, in Arguments request) => rule switch
     {
-        RepeatRule.Always => true,
-        RepeatRule.ExpiryOnly => request.Count == 3 || (request.Count == 4 && Ascii.EqualsIgnoreCase(request[3], "KEEPTTL"u8))
+        WriteRepeatRule.Always => true,
+        WriteRepeatRule.ExpiryOnly => request.Count == 3 || (request.Count == 4 && Ascii.EqualsIgnoreCase(request[3], "KEEPTTL"u8))
             || (request.Count == 5 && IsExpiry(request[3])),
-        RepeatRule.NoCondition => request.Count == 3,
-        RepeatRule.NoLeadingOption => request.Count > 2 && request[2] is [var first, ..] && !char.IsAsciiLetter((char)first),
-        RepeatRule.WholeDocument => request.Count == 4 && request[2] is [(byte)'$' or (byte)'.'],
+        WriteRepeatRule.NoCondition => request.Count == 3,
+        WriteRepeatRule.NoLeadingOption => request.Count > 2 && request[2] is [var first, ..] && !char.IsAsciiLetter((char)first),
+        WriteRepeatRule.WholeDocument => request.Count == 4 && request[2] is [(byte)'$' or (byte)'.'],
         _ => false,
     };
 

@@ -10,7 +10,7 @@ public sealed class ReplyReader
     /// <summary>The deepest nesting that is accepted. It is above that of any reply of a node: a script's has up to 2,000 levels, and EXEC adds one.</summary>
     public const int DepthMax = 2048;
 
-    private readonly Stack<Frame> _open = new();
+    private readonly Stack<PartialAggregate> _open = new();
 
     /// <summary>The longest string that is accepted, in bytes.</summary>
     public long BulkLengthMax { get; set; } = RequestLimits.BulkLengthDefaultMax;
@@ -48,7 +48,7 @@ public sealed class ReplyReader
                     return ParseStatus.Ok;
                 }
 
-                Frame frame = _open.Peek();
+                PartialAggregate frame = _open.Peek();
                 frame.Items.Add(current);
                 current = frame.Items.Count == frame.ItemCount ? Close(_open.Pop()) : null;
             }
@@ -73,7 +73,7 @@ public sealed class ReplyReader
                 return Fail("the reply is nested too deep");
             }
 
-            _open.Push(new Frame(header.Type, header.ItemCount));
+            _open.Push(new PartialAggregate(header.Type, header.ItemCount));
             position = next;
             return ParseStatus.Ok;
         }
@@ -170,7 +170,7 @@ public sealed class ReplyReader
     }
 
     /// <summary>A RESP3 attribute yields no value; the reply after it is used instead.</summary>
-    private static RespValue? Close(Frame frame) => frame.Type switch
+    private static RespValue? Close(PartialAggregate frame) => frame.Type switch
     {
         (byte)'|' => null,
         (byte)'%' => RespValue.OfItems(RespKind.Map, [.. frame.Items]),
@@ -185,7 +185,7 @@ public sealed class ReplyReader
         return ParseStatus.Error;
     }
 
-    private sealed record Frame(byte Type, long ItemCount)
+    private sealed record PartialAggregate(byte Type, long ItemCount)
     {
         public List<RespValue> Items { get; } = [];
     }

@@ -13,7 +13,7 @@ public sealed class RequestBatch
 
     private byte[] _buffer = [];
     private ArgumentRange[] _ranges = new ArgumentRange[16];
-    private Request[] _requests = new Request[4];
+    private RequestLocation[] _requests = new RequestLocation[4];
     private int _rangeCount;
 
     /// <summary>The number of complete requests in the batch.</summary>
@@ -26,7 +26,7 @@ public sealed class RequestBatch
         get
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)index, (uint)Count, nameof(index));
-            ref readonly Request request = ref _requests[index];
+            ref readonly RequestLocation request = ref _requests[index];
             return new Arguments(_buffer, _ranges, request.FirstRange, request.RangeCount, request.Start, request.RawLength);
         }
     }
@@ -44,7 +44,7 @@ public sealed class RequestBatch
 
         if (_requests.Length > RangesKept)
         {
-            _requests = new Request[4];
+            _requests = new RequestLocation[4];
         }
     }
 
@@ -108,7 +108,7 @@ public sealed class RequestBatch
             Array.Resize(ref _requests, _requests.Length * 2);
         }
 
-        _requests[Count++] = new Request(firstRange, _rangeCount - firstRange, start, rawLength);
+        _requests[Count++] = new RequestLocation(firstRange, _rangeCount - firstRange, start, rawLength);
     }
 
     /// <summary>Adds the address of an argument received outside the buffer, after its request's ranges.</summary>
@@ -118,5 +118,5 @@ public sealed class RequestBatch
         AddRange(range.Offset, range.Length);
     }
 
-    private readonly record struct Request(int FirstRange, int RangeCount, int Start, int RawLength);
+    private readonly record struct RequestLocation(int FirstRange, int RangeCount, int Start, int RawLength);
 }

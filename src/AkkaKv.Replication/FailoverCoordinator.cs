@@ -34,7 +34,7 @@ public sealed class FailoverCoordinator
         (_host, _port, _isForced) = (request.Host, request.Port, request.IsForced);
         _endsAt = request.TimeoutMs is not { } timeoutMs || timeoutMs > long.MaxValue - now ? long.MaxValue : now + timeoutMs;
         State = PlannedFailoverState.WaitsForSync;
-        outbox.Add(new FailoverEffect.Announce($"FAILOVER requested to {Target}."));
+        outbox.Add(new FailoverEffect.LogFailoverMessage($"FAILOVER requested to {Target}."));
         outbox.Add(FailoverEffect.PauseWrites.Instance);
         return null;
     }
@@ -116,7 +116,7 @@ public sealed class FailoverCoordinator
             return;
         }
 
-        outbox.Add(new FailoverEffect.Announce($"FAILOVER to {Target} dropped: this node was assigned another role"));
+        outbox.Add(new FailoverEffect.LogFailoverMessage($"FAILOVER to {Target} dropped: this node was assigned another role"));
         End(outbox);
     }
 
@@ -160,16 +160,16 @@ public sealed class FailoverCoordinator
     private void Begin(string why, TakeoverRequest takeover, List<FailoverEffect> outbox)
     {
         State = PlannedFailoverState.InProgress;
-        outbox.Add(new FailoverEffect.Announce(why));
-        outbox.Add(new FailoverEffect.FollowTarget(_host!, (int)_port, takeover));
+        outbox.Add(new FailoverEffect.LogFailoverMessage(why));
+        outbox.Add(new FailoverEffect.ReplicateFromFailoverTarget(_host!, (int)_port, takeover));
     }
 
     private void Abort(string why, List<FailoverEffect> outbox)
     {
-        outbox.Add(new FailoverEffect.Announce($"FAILOVER to {Target} aborted: {why}"));
+        outbox.Add(new FailoverEffect.LogFailoverMessage($"FAILOVER to {Target} aborted: {why}"));
         if (State == PlannedFailoverState.InProgress)
         {
-            outbox.Add(FailoverEffect.TakeRoleBack.Instance);
+            outbox.Add(FailoverEffect.ResumeMasterRole.Instance);
         }
 
         End(outbox);

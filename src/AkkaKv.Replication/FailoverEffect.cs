@@ -20,14 +20,14 @@ public abstract record FailoverEffect
     }
 
     /// <summary>Become a replica of the target and ask it to take over (PSYNC … FAILOVER).</summary>
-    public sealed record FollowTarget(string Host, int Port, TakeoverRequest Takeover) : FailoverEffect;
+    public sealed record ReplicateFromFailoverTarget(string Host, int Port, TakeoverRequest Takeover) : FailoverEffect;
 
     /// <summary>The target did not take over: become a master again.</summary>
-    public sealed record TakeRoleBack : FailoverEffect
+    public sealed record ResumeMasterRole : FailoverEffect
     {
-        public static readonly TakeRoleBack Instance = new();
+        public static readonly ResumeMasterRole Instance = new();
     }
 
     /// <summary>Write a message about the planned failover to the log.</summary>
-    public sealed record Announce(string Text) : FailoverEffect;
+    public sealed record LogFailoverMessage(string Text) : FailoverEffect;
 }

@@ -8,17 +8,17 @@ public abstract record FullSyncEffect
     }
 
     /// <summary>Begin a snapshot for these replicas. If none can be taken now, call <see cref="FullSyncQueue.BeginFailed"/>.</summary>
-    public sealed record Begin(IReadOnlyList<long> Replicas) : FullSyncEffect;
+    public sealed record BeginFullSyncSnapshot(IReadOnlyList<long> Replicas) : FullSyncEffect;
 
     /// <summary>Write the snapshot's next piece, send it to the listed replicas, and call <see cref="FullSyncQueue.Written"/>.</summary>
-    public sealed record WritePiece(IReadOnlyList<long> Replicas) : FullSyncEffect;
+    public sealed record WriteSnapshotPiece(IReadOnlyList<long> Replicas) : FullSyncEffect;
 
     /// <summary>Close the link of a replica; <see cref="FullSyncQueue.Leave"/> was done already.</summary>
-    public sealed record Drop(long Replica, string Reason) : FullSyncEffect;
+    public sealed record DisconnectReplica(long Replica, string Reason) : FullSyncEffect;
 
     /// <summary>Abandon the snapshot, because no replica is left to receive it.</summary>
-    public sealed record Abandon : FullSyncEffect
+    public sealed record AbandonSnapshot : FullSyncEffect
     {
-        public static readonly Abandon Instance = new();
+        public static readonly AbandonSnapshot Instance = new();
     }
 }

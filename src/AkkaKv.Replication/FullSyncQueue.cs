@@ -16,8 +16,8 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// <summary>A replica is not dropped for a shorter stall than this, however much memory its snapshot retains.</summary>
     private const long KeptGraceMs = 1_000;
 
-    private readonly List<Waiting> _waiting = [];
-    private readonly List<Receiver> _taking = [];
+    private readonly List<WaitingReplica> _waiting = [];
+    private readonly List<SnapshotReceiver> _taking = [];
     private bool _isRunning;
     private long _notBefore;
 
@@ -38,7 +38,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// <param name="format">Identifies the snapshot format that the replica needs; only replicas with the same format share a snapshot.</param>
     public void Ask(long now, long replica, bool isAlone, List<FullSyncEffect> outbox, int format = 0)
     {
-        _waiting.Add(new Waiting(replica, isAlone, format, now));
+        _waiting.Add(new WaitingReplica(replica, isAlone, format, now));
         BeginIfDue(now, outbox);
     }
 
@@ -80,7 +80,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// <summary>Records that the snapshot could not be started, and returns its replicas to the front of the queue.</summary>
     public void BeginFailed(long now)
     {
-        _waiting.InsertRange(0, _taking.Select(taking => new Waiting(taking.Replica, taking.IsAlone, taking.Format, taking.AskedAt)));
+        _waiting.InsertRange(0, _taking.Select(taking => new WaitingReplica(taking.Replica, taking.IsAlone, taking.Format, taking.AskedAt)));
         _taking.Clear();
         _isRunning = false;
         _notBefore = now + RetryMs;
@@ -109,10 +109,10 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         Advance(now, outbox);
     }
 
-    private void Drop(Receiver slow, string reason, List<FullSyncEffect> outbox)
+    private void Drop(SnapshotReceiver slow, string reason, List<FullSyncEffect> outbox)
     {
         _taking.Remove(slow);
-        outbox.Add(new FullSyncEffect.Drop(slow.Replica, reason));
+        outbox.Add(new FullSyncEffect.DisconnectReplica(slow.Replica, reason));
     }
 
     /// <summary>Writes the snapshot's next piece if all replicas are ready for it. If no replica is left, abandons the snapshot and begins the next.</summary>
@@ -121,7 +121,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         if (_isRunning && _taking.Count == 0)
         {
             _isRunning = false;
-            outbox.Add(FullSyncEffect.Abandon.Instance);
+            outbox.Add(FullSyncEffect.AbandonSnapshot.Instance);
         }
 
         if (!_isRunning)
@@ -140,7 +140,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
             (taking.IsReady, taking.BusySince) = (false, now);
         }
 
-        outbox.Add(new FullSyncEffect.WritePiece([.. _taking.Select(taking => taking.Replica)]));
+        outbox.Add(new FullSyncEffect.WriteSnapshotPiece([.. _taking.Select(taking => taking.Replica)]));
     }
 
     private void BeginIfDue(long now, List<FullSyncEffect> outbox)
@@ -156,16 +156,16 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
             return;
         }
 
-        List<Waiting> chosen = _waiting[0].IsAlone ? [_waiting[0]] : [.. _waiting.Where(waiting => !waiting.IsAlone && waiting.Format == _waiting[0].Format)];
+        List<WaitingReplica> chosen = _waiting[0].IsAlone ? [_waiting[0]] : [.. _waiting.Where(waiting => !waiting.IsAlone && waiting.Format == _waiting[0].Format)];
         _waiting.RemoveAll(chosen.Contains);
-        _taking.AddRange(chosen.Select(waiting => new Receiver(waiting, now)));
+        _taking.AddRange(chosen.Select(waiting => new SnapshotReceiver(waiting, now)));
         _isRunning = true;
-        outbox.Add(new FullSyncEffect.Begin([.. chosen.Select(waiting => waiting.Replica)]));
+        outbox.Add(new FullSyncEffect.BeginFullSyncSnapshot([.. chosen.Select(waiting => waiting.Replica)]));
     }
 
-    private sealed record Waiting(long Replica, bool IsAlone, int Format, long AskedAt);
+    private sealed record WaitingReplica(long Replica, bool IsAlone, int Format, long AskedAt);
 
-    private sealed class Receiver(Waiting waiting, long now)
+    private sealed class SnapshotReceiver(WaitingReplica waiting, long now)
     {
         public long Replica => waiting.Replica;
 

@@ -8,7 +8,7 @@ public abstract record ReplicaEffect
     }
 
     /// <summary>Send these bytes to the replica.</summary>
-    public sealed record Send(ReadOnlyMemory<byte> Bytes) : ReplicaEffect;
+    public sealed record SendBytesToReplica(ReadOnlyMemory<byte> Bytes) : ReplicaEffect;
 
     /// <summary>Send the snapshot, and report <see cref="ReplicaInput.SnapshotSent"/> after its last byte.</summary>
     public sealed record SendSnapshot : ReplicaEffect
@@ -23,13 +23,13 @@ public abstract record ReplicaEffect
     }
 
     /// <summary>The replica's state, as INFO and ROLE show it, has changed.</summary>
-    public sealed record StateChanged(ReplicaState State) : ReplicaEffect;
+    public sealed record ReplicaStateChanged(ReplicaState State) : ReplicaEffect;
 
     /// <summary>The replica has confirmed the stream up to this offset (again).</summary>
-    public sealed record Acknowledged(long Offset) : ReplicaEffect;
+    public sealed record ReplicaOffsetAcknowledged(long Offset) : ReplicaEffect;
 
     /// <summary>Close the connection to the replica.</summary>
     /// <param name="Reason">Why the replica's connection is closed, for the log.</param>
     /// <param name="AfterSending">Whether the queued bytes must be sent before closing.</param>
-    public sealed record Close(string Reason, bool AfterSending) : ReplicaEffect;
+    public sealed record CloseReplicaLink(string Reason, bool AfterSending) : ReplicaEffect;
 }

@@ -7,17 +7,17 @@ public abstract record ReplicaInput
     {
     }
 
-    /// <summary>The replica needs a full resynchronisation and waits for its snapshot. <see cref="Decided"/> reports when that begins.</summary>
+    /// <summary>The replica needs a full resynchronisation and waits for its snapshot. <see cref="PsyncDecided"/> reports when that begins.</summary>
     public sealed record WaitingForSnapshot : ReplicaInput
     {
         public static readonly WaitingForSnapshot Instance = new();
     }
 
     /// <summary>The decision on the replica's PSYNC, with the master's replication id and offset at that moment (for a full resynchronisation, those of the snapshot).</summary>
-    public sealed record Decided(SyncDecision Decision, ReplicationId Id, long Offset) : ReplicaInput;
+    public sealed record PsyncDecided(SyncDecision Decision, ReplicationId Id, long Offset) : ReplicaInput;
 
     /// <summary>The replica's PSYNC is refused with this error.</summary>
-    public sealed record Refused(string Error) : ReplicaInput;
+    public sealed record PsyncRefused(string Error) : ReplicaInput;
 
     /// <summary>The next command in the stream is one that the replica does not understand.</summary>
     public sealed record UnsupportedCommand : ReplicaInput
@@ -37,22 +37,22 @@ public abstract record ReplicaInput
     }
 
     /// <summary>Some bytes of the snapshot were sent, so the replica is alive although it is silent.</summary>
-    public sealed record Progressed : ReplicaInput
+    public sealed record SnapshotProgressed : ReplicaInput
     {
-        public static readonly Progressed Instance = new();
+        public static readonly SnapshotProgressed Instance = new();
     }
 
     /// <summary>The replica sent a sign of life, for example the newline that it sends while loading.</summary>
-    public sealed record Alive : ReplicaInput
+    public sealed record KeepAliveReceived : ReplicaInput
     {
-        public static readonly Alive Instance = new();
+        public static readonly KeepAliveReceived Instance = new();
     }
 
     /// <summary>REPLCONF ACK: the replica has applied the stream up to this offset.</summary>
-    public sealed record Acked(long Offset) : ReplicaInput;
+    public sealed record ReplicaAckReceived(long Offset) : ReplicaInput;
 
     /// <summary>A timer tick for the replica's session, with the replica's current lag.</summary>
     /// <param name="LagBytes">Bytes that are in the history but not yet taken by the network for this replica.</param>
     /// <param name="IsOverrun">Whether the next bytes that the replica needs have been dropped (<see cref="ReplicationCursor.IsOverrun"/>).</param>
-    public sealed record Tick(long LagBytes, bool IsOverrun) : ReplicaInput;
+    public sealed record ReplicaSessionTick(long LagBytes, bool IsOverrun) : ReplicaInput;
 }

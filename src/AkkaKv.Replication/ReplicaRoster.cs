@@ -14,7 +14,7 @@ public sealed class ReplicaRoster
     /// <summary>How long data from an older connection may still arrive after a newer one was made.</summary>
     public const int TwinAfterMs = 3_000;
 
-    private readonly List<Member> _members = [];
+    private readonly List<ReplicaRosterEntry> _members = [];
 
     public int Count => _members.Count;
 
@@ -33,7 +33,7 @@ public sealed class ReplicaRoster
             }
         }
 
-        _members.Add(new Member(number, address, port, now));
+        _members.Add(new ReplicaRosterEntry(number, address, port, now));
     }
 
     /// <summary>Removes a replica whose link is closed.</summary>
@@ -136,7 +136,7 @@ public sealed class ReplicaRoster
         _members.Find(member => member.Counts && member.Offset >= offset)?.View(0);
 
     /// <summary>Finds a replica by its number. Called for each acknowledgement, so it allocates no closure.</summary>
-    private Member? Find(long number)
+    private ReplicaRosterEntry? Find(long number)
     {
         foreach (var member in _members)
         {
@@ -149,7 +149,7 @@ public sealed class ReplicaRoster
         return null;
     }
 
-    private sealed class Member(long number, string address, int port, long now)
+    private sealed class ReplicaRosterEntry(long number, string address, int port, long now)
     {
         public long Number { get; } = number;
 

@@ -39,7 +39,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
     /// <summary>The highest offset that the replica has confirmed.</summary>
     public long AckedOffset { get; private set; }
 
-    /// <summary>When <see cref="Step"/> wants a <see cref="ReplicaInput.Tick"/> at the latest.</summary>
+    /// <summary>When <see cref="Step"/> wants a <see cref="ReplicaInput.ReplicaSessionTick"/> at the latest.</summary>
     public long NextDeadline => State switch
     {
         ReplicaState.Closed => long.MaxValue,
@@ -60,10 +60,10 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
                 _keptAliveAt = now;
                 Change(ReplicaState.WaitsForSnapshot, outbox);
                 break;
-            case ReplicaInput.Decided decided when !_hasStarted:
+            case ReplicaInput.PsyncDecided decided when !_hasStarted:
                 Start(now, decided, outbox);
                 break;
-            case ReplicaInput.Refused refused when !_hasStarted:
+            case ReplicaInput.PsyncRefused refused when !_hasStarted:
                 Send($"-{refused.Error}\r\n", outbox);
                 Close("its request was refused", true, outbox);
                 break;
@@ -76,13 +76,13 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
             case ReplicaInput.SnapshotSent when State == ReplicaState.ReceivesSnapshot:
                 FinishSnapshot(now, outbox);
                 break;
-            case ReplicaInput.Progressed or ReplicaInput.Alive:
+            case ReplicaInput.SnapshotProgressed or ReplicaInput.KeepAliveReceived:
                 _aliveAt = now;
                 break;
-            case ReplicaInput.Acked acked:
+            case ReplicaInput.ReplicaAckReceived acked:
                 Acknowledge(now, acked.Offset, outbox);
                 break;
-            case ReplicaInput.Tick tick:
+            case ReplicaInput.ReplicaSessionTick tick:
                 Watch(now, tick, outbox);
                 break;
             default:
@@ -90,7 +90,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         }
     }
 
-    private void Start(long now, ReplicaInput.Decided decided, List<ReplicaEffect> outbox)
+    private void Start(long now, ReplicaInput.PsyncDecided decided, List<ReplicaEffect> outbox)
     {
         _hasStarted = true;
         _aliveAt = _keptAliveAt = _watchedAt = now;
@@ -169,10 +169,10 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         }
 
         AckedOffset = Math.Max(AckedOffset, offset);
-        outbox.Add(new ReplicaEffect.Acknowledged(AckedOffset));
+        outbox.Add(new ReplicaEffect.ReplicaOffsetAcknowledged(AckedOffset));
     }
 
-    private void Watch(long now, ReplicaInput.Tick tick, List<ReplicaEffect> outbox)
+    private void Watch(long now, ReplicaInput.ReplicaSessionTick tick, List<ReplicaEffect> outbox)
     {
         _watchedAt = now;
         if (tick.IsOverrun)
@@ -211,21 +211,21 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         }
 
         _keptAliveAt = now;
-        outbox.Add(new ReplicaEffect.Send(NewLine));
+        outbox.Add(new ReplicaEffect.SendBytesToReplica(NewLine));
     }
 
     private void Change(ReplicaState state, List<ReplicaEffect> outbox)
     {
         State = state;
-        outbox.Add(new ReplicaEffect.StateChanged(state));
+        outbox.Add(new ReplicaEffect.ReplicaStateChanged(state));
     }
 
     private void Close(string reason, bool afterSending, List<ReplicaEffect> outbox)
     {
         Change(ReplicaState.Closed, outbox);
-        outbox.Add(new ReplicaEffect.Close(reason, afterSending));
+        outbox.Add(new ReplicaEffect.CloseReplicaLink(reason, afterSending));
     }
 
     private static void Send(string text, List<ReplicaEffect> outbox) =>
-        outbox.Add(new ReplicaEffect.Send(Encoding.ASCII.GetBytes(text)));
+        outbox.Add(new ReplicaEffect.SendBytesToReplica(Encoding.ASCII.GetBytes(text)));
 }

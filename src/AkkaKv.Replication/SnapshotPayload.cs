@@ -81,6 +81,6 @@ public sealed class SnapshotPayload
         }
 
         Read += bytes.Length;
-        outbox.Add(new UpstreamEffect.Load(bytes));
+        outbox.Add(new UpstreamEffect.LoadSnapshotBytes(bytes));
     }
 }

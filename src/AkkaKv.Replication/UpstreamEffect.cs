@@ -7,50 +7,50 @@ public abstract record UpstreamEffect
     {
     }
 
-    /// <summary>Report <see cref="UpstreamInput.Position"/> as soon as all received commands are applied.</summary>
-    public sealed record AskPosition : UpstreamEffect
+    /// <summary>Report <see cref="UpstreamInput.ReplicationPositionReported"/> as soon as all received commands are applied.</summary>
+    public sealed record RequestReplicationPosition : UpstreamEffect
     {
-        public static readonly AskPosition Instance = new();
+        public static readonly RequestReplicationPosition Instance = new();
     }
 
     /// <summary>Connect to the master.</summary>
-    public sealed record Connect(string Host, int Port) : UpstreamEffect;
+    public sealed record ConnectToMaster(string Host, int Port) : UpstreamEffect;
 
-    /// <summary>Close the connection, or give up making it. No <see cref="UpstreamInput.Disconnected"/> is expected for it.</summary>
-    public sealed record Disconnect : UpstreamEffect
+    /// <summary>Close the connection, or give up making it. No <see cref="UpstreamInput.DisconnectedFromMaster"/> is expected for it.</summary>
+    public sealed record DisconnectFromMaster : UpstreamEffect
     {
-        public static readonly Disconnect Instance = new();
+        public static readonly DisconnectFromMaster Instance = new();
     }
 
     /// <summary>Send these bytes to the master.</summary>
-    public sealed record Send(ReadOnlyMemory<byte> Bytes) : UpstreamEffect;
+    public sealed record SendBytesToMaster(ReadOnlyMemory<byte> Bytes) : UpstreamEffect;
 
     /// <summary>A snapshot is coming that has the master's history up to an offset: prepare to load it beside the present data.</summary>
     /// <param name="Id">The id of the master's history.</param>
     /// <param name="Offset">The master's replication offset at the moment of the snapshot.</param>
-    public sealed record BeginLoad(ReplicationId Id, long Offset) : UpstreamEffect
+    public sealed record BeginSnapshotLoad(ReplicationId Id, long Offset) : UpstreamEffect
     {
         /// <summary>The epoch of a master that leads a quorum, whose data include every acknowledged write; otherwise 0.</summary>
         public long MasterEpoch { get; init; }
     }
 
     /// <summary>The next bytes of the snapshot. Valid until the buffer given to <see cref="UpstreamLink.Receive"/> is reused.</summary>
-    public sealed record Load(ReadOnlyMemory<byte> Bytes) : UpstreamEffect;
+    public sealed record LoadSnapshotBytes(ReadOnlyMemory<byte> Bytes) : UpstreamEffect;
 
     /// <summary>The snapshot is complete: adopt it and report <see cref="UpstreamInput.LoadCompleted"/> or <see cref="UpstreamInput.LoadFailed"/>.</summary>
-    public sealed record EndLoad : UpstreamEffect
+    public sealed record FinishSnapshotLoad : UpstreamEffect
     {
-        public static readonly EndLoad Instance = new();
+        public static readonly FinishSnapshotLoad Instance = new();
     }
 
     /// <summary>Discard the partly loaded snapshot.</summary>
-    public sealed record AbandonLoad : UpstreamEffect
+    public sealed record AbandonSnapshotLoad : UpstreamEffect
     {
-        public static readonly AbandonLoad Instance = new();
+        public static readonly AbandonSnapshotLoad Instance = new();
     }
 
     /// <summary>The master has accepted a partial resynchronisation under this replication id (none: the id did not change).</summary>
-    public sealed record Continue(ReplicationId Id) : UpstreamEffect;
+    public sealed record ResumePartialResync(ReplicationId Id) : UpstreamEffect;
 
     /// <summary>The node that was asked to take over has done so, or refuses; it is not asked again.</summary>
     public sealed record FailoverAnswered(bool Accepted) : UpstreamEffect;
@@ -65,5 +65,5 @@ public abstract record UpstreamEffect
     public sealed record LinkDown(string Reason) : UpstreamEffect;
 
     /// <summary>Write a message about the link to the master to the log.</summary>
-    public sealed record Announce(string Text, bool IsWarning = false) : UpstreamEffect;
+    public sealed record LogUpstreamMessage(string Text, bool IsWarning = false) : UpstreamEffect;
 }

@@ -8,35 +8,35 @@ public abstract record UpstreamInput
     }
 
     /// <summary>Start replicating from the master.</summary>
-    public sealed record Start : UpstreamInput
+    public sealed record StartReplicating : UpstreamInput
     {
-        public static readonly Start Instance = new();
+        public static readonly StartReplicating Instance = new();
     }
 
     /// <summary>Stop following the master.</summary>
-    public sealed record Stop : UpstreamInput
+    public sealed record StopReplicating : UpstreamInput
     {
-        public static readonly Stop Instance = new();
+        public static readonly StopReplicating Instance = new();
     }
 
     /// <summary>
-    /// Answer to <see cref="UpstreamEffect.AskPosition"/>: everything that came on the last connection is applied, and this is the
+    /// Answer to <see cref="UpstreamEffect.RequestReplicationPosition"/>: everything that came on the last connection is applied, and this is the
     /// history from which to continue. An id of none asks for a full resynchronisation.
     /// </summary>
-    public sealed record Position(ReplicationId Id, long Offset) : UpstreamInput
+    public sealed record ReplicationPositionReported(ReplicationId Id, long Offset) : UpstreamInput
     {
         /// <summary>The node's state as a quorum member; null if it is not one.</summary>
         public QuorumMemberHello? Member { get; init; }
     }
 
     /// <summary>The connection to the master is established.</summary>
-    public sealed record Connected : UpstreamInput
+    public sealed record ConnectedToMaster : UpstreamInput
     {
-        public static readonly Connected Instance = new();
+        public static readonly ConnectedToMaster Instance = new();
     }
 
     /// <summary>The connection to the master could not be established, or was lost.</summary>
-    public sealed record Disconnected(string Reason) : UpstreamInput;
+    public sealed record DisconnectedFromMaster(string Reason) : UpstreamInput;
 
     /// <summary>The snapshot is now this node's data, and its history the master's.</summary>
     public sealed record LoadCompleted : UpstreamInput
@@ -56,7 +56,7 @@ public abstract record UpstreamInput
     }
 
     /// <summary>The replica has applied the replication stream up to this offset.</summary>
-    public sealed record Applied(long Offset) : UpstreamInput;
+    public sealed record OffsetApplied(long Offset) : UpstreamInput;
 
     /// <summary>The stream contained REPLCONF GETACK after this offset.</summary>
     public sealed record AckRequested(long Offset) : UpstreamInput;
@@ -64,14 +64,14 @@ public abstract record UpstreamInput
     /// <summary>
     /// A setting that made the link fail may have changed. The next attempt begins at once, and replaces one whose handshake is not complete.
     /// </summary>
-    public sealed record TryAgain : UpstreamInput
+    public sealed record ReconnectNow : UpstreamInput
     {
-        public static readonly TryAgain Instance = new();
+        public static readonly ReconnectNow Instance = new();
     }
 
     /// <summary>A timer tick, on which the link to the master checks its deadlines.</summary>
-    public sealed record Tick : UpstreamInput
+    public sealed record UpstreamTimerTick : UpstreamInput
     {
-        public static readonly Tick Instance = new();
+        public static readonly UpstreamTimerTick Instance = new();
     }
 }

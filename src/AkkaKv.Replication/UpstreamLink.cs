@@ -27,7 +27,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     private bool _asksFailover = settings.Takeover != TakeoverRequest.None;
     private bool _failoverOutcomeUnknown;
     private bool _hasMetUnsupported;
-    private UpstreamInput.Position? _position;
+    private UpstreamInput.ReplicationPositionReported? _position;
     private SnapshotPayload? _payload;
     private long _attemptAt;
     private long _streamsSince;
@@ -50,7 +50,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     /// <summary>The fsynced offset, which is sent with every confirmation; null without an append-only file.</summary>
     public long? FsyncedOffset { get; set; }
 
-    /// <summary>When <see cref="Step"/> wants a <see cref="UpstreamInput.Tick"/> at the latest.</summary>
+    /// <summary>When <see cref="Step"/> wants a <see cref="UpstreamInput.UpstreamTimerTick"/> at the latest.</summary>
     public long NextDeadline => State switch
     {
         UpstreamState.Stopped => long.MaxValue,
@@ -64,29 +64,29 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     {
         switch (input)
         {
-            case UpstreamInput.Start when State == UpstreamState.Stopped:
+            case UpstreamInput.StartReplicating when State == UpstreamState.Stopped:
                 _attemptAt = now;
                 Wait(outbox);
                 break;
-            case UpstreamInput.Stop:
+            case UpstreamInput.StopReplicating:
                 Leave("The link to the master is closed: this node stops following it", now, outbox);
                 State = UpstreamState.Stopped;
                 break;
-            case UpstreamInput.Position position when State == UpstreamState.Waiting:
+            case UpstreamInput.ReplicationPositionReported position when State == UpstreamState.Waiting:
                 _position = position;
                 _appliedOffset = position.Offset;
                 Connect(now, outbox);
                 break;
-            case UpstreamInput.Connected when State == UpstreamState.Connecting:
+            case UpstreamInput.ConnectedToMaster when State == UpstreamState.Connecting:
                 _ioAt = now;
                 State = UpstreamState.AwaitsPong;
                 Send(now, UpstreamHandshake.Ping, outbox);
                 break;
-            case UpstreamInput.Disconnected lost when IsConnected:
+            case UpstreamInput.DisconnectedFromMaster lost when IsConnected:
                 Fail(now, lost.Reason, outbox);
                 break;
             case UpstreamInput.LoadCompleted when State == UpstreamState.Loading:
-                outbox.Add(new UpstreamEffect.Announce("MASTER <-> REPLICA sync: Finished with success"));
+                outbox.Add(new UpstreamEffect.LogUpstreamMessage("MASTER <-> REPLICA sync: Finished with success"));
                 Stream(now, outbox);
                 break;
             case UpstreamInput.LoadFailed { IsUnsupported: true } failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
@@ -95,7 +95,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
             case UpstreamInput.LoadFailed failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
                 Fail(now, failed.Reason, outbox);
                 break;
-            case UpstreamInput.Applied applied:
+            case UpstreamInput.OffsetApplied applied:
                 var isNews = applied.Offset > _appliedOffset;
                 _appliedOffset = Math.Max(_appliedOffset, applied.Offset);
                 if (isNews && ConfirmsAtOnce && State == UpstreamState.Streaming)
@@ -108,17 +108,17 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 _appliedOffset = Math.Max(_appliedOffset, requested.Offset);
                 Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
                 break;
-            case UpstreamInput.TryAgain when State is UpstreamState.Connecting or UpstreamState.AwaitsPong or UpstreamState.AwaitsAnswers:
+            case UpstreamInput.ReconnectNow when State is UpstreamState.Connecting or UpstreamState.AwaitsPong or UpstreamState.AwaitsAnswers:
                 Leave("Reconnecting to the master, because the settings have changed", now, outbox);
                 _attemptAt = now;
                 Wait(outbox);
                 break;
-            case UpstreamInput.TryAgain when State == UpstreamState.Waiting:
+            case UpstreamInput.ReconnectNow when State == UpstreamState.Waiting:
             case UpstreamInput.EndBackOff when State == UpstreamState.Waiting && _hasMetUnsupported:
                 _attemptAt = now;
                 Connect(now, outbox);
                 break;
-            case UpstreamInput.Tick:
+            case UpstreamInput.UpstreamTimerTick:
                 Watch(now, outbox);
                 break;
         }
@@ -223,7 +223,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     private void AskSync(long now, List<UpstreamEffect> outbox)
     {
         var (id, offset) = (_position!.Id, _position.Offset);
-        outbox.Add(new UpstreamEffect.Announce(id.IsNone
+        outbox.Add(new UpstreamEffect.LogUpstreamMessage(id.IsNone
             ? "Partial resynchronization not possible (no cached master)"
             : $"Trying a partial resynchronization (request {id}:{offset + 1})."));
         Send(now, UpstreamHandshake.Psync(id, offset, _asksFailover), outbox);
@@ -241,15 +241,15 @@ public sealed class UpstreamLink(UpstreamSettings settings)
             && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
         {
             _pauses.BeginFullSync();
-            if (OverwriteRules.Refusal(_position!.Member, new DataPosition(_handshake.MasterEpoch, offset)) is { } refusal)
+            if (FullSyncOverwriteRules.Refusal(_position!.Member, new DataPosition(_handshake.MasterEpoch, offset)) is { } refusal)
             {
-                outbox.Add(new UpstreamEffect.Announce(refusal, IsWarning: true));
+                outbox.Add(new UpstreamEffect.LogUpstreamMessage(refusal, IsWarning: true));
                 Fail(now, "The link to the master is closed, and this node keeps its data", outbox);
                 return;
             }
 
-            outbox.Add(new UpstreamEffect.Announce($"Full resync from master: {id}:{offset}"));
-            outbox.Add(new UpstreamEffect.BeginLoad(id, offset) { MasterEpoch = _handshake.MasterEpoch });
+            outbox.Add(new UpstreamEffect.LogUpstreamMessage($"Full resync from master: {id}:{offset}"));
+            outbox.Add(new UpstreamEffect.BeginSnapshotLoad(id, offset) { MasterEpoch = _handshake.MasterEpoch });
             _appliedOffset = offset;
             _payload = null;
             State = UpstreamState.AwaitsSnapshot;
@@ -283,8 +283,8 @@ public sealed class UpstreamLink(UpstreamSettings settings)
 
     private void Continue(long now, ReplicationId id, List<UpstreamEffect> outbox)
     {
-        outbox.Add(new UpstreamEffect.Announce("Successful partial resynchronization with master."));
-        outbox.Add(new UpstreamEffect.Continue(id));
+        outbox.Add(new UpstreamEffect.LogUpstreamMessage("Successful partial resynchronization with master."));
+        outbox.Add(new UpstreamEffect.ResumePartialResync(id));
         _pauses.Continue();
         Stream(now, outbox);
     }
@@ -305,7 +305,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
             return;
         }
 
-        outbox.Add(new UpstreamEffect.Announce(_payload.Length is { } known
+        outbox.Add(new UpstreamEffect.LogUpstreamMessage(_payload.Length is { } known
             ? $"MASTER <-> REPLICA sync: receiving {known} bytes from master"
             : "MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF"));
         _saidAt = now;
@@ -330,7 +330,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     private void EndSnapshot(List<UpstreamEffect> outbox)
     {
         State = UpstreamState.Loading;
-        outbox.Add(UpstreamEffect.EndLoad.Instance);
+        outbox.Add(UpstreamEffect.FinishSnapshotLoad.Instance);
     }
 
     private void Stream(long now, List<UpstreamEffect> outbox)
@@ -382,8 +382,8 @@ public sealed class UpstreamLink(UpstreamSettings settings)
             return;
         }
 
-        outbox.Add(new UpstreamEffect.Announce($"Connecting to MASTER {Settings.Host}:{Settings.Port}"));
-        outbox.Add(new UpstreamEffect.Connect(Settings.Host, Settings.Port));
+        outbox.Add(new UpstreamEffect.LogUpstreamMessage($"Connecting to MASTER {Settings.Host}:{Settings.Port}"));
+        outbox.Add(new UpstreamEffect.ConnectToMaster(Settings.Host, Settings.Port));
         _ioAt = now;
         _handshake = new UpstreamHandshake(Settings);
         _lines.Clear();
@@ -402,7 +402,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     {
         if (!_hasMetUnsupported)
         {
-            outbox.Add(new UpstreamEffect.Announce(
+            outbox.Add(new UpstreamEffect.LogUpstreamMessage(
                 $"The master's data cannot be loaded ({reason}). This node keeps its own data and tries again every few minutes. "
                     + $"Delete such keys on the master, then repeat REPLICAOF to try at once",
                 IsWarning: true));
@@ -424,10 +424,10 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         _failoverOutcomeUnknown |= _asksFailover && State == UpstreamState.AwaitsSync;
         if (State.IsSyncing())
         {
-            outbox.Add(UpstreamEffect.AbandonLoad.Instance);
+            outbox.Add(UpstreamEffect.AbandonSnapshotLoad.Instance);
         }
 
-        outbox.Add(UpstreamEffect.Disconnect.Instance);
+        outbox.Add(UpstreamEffect.DisconnectFromMaster.Instance);
         if (State == UpstreamState.Streaming)
         {
             _downSince = now;
@@ -436,7 +436,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
         else
         {
-            outbox.Add(new UpstreamEffect.Announce(reason));
+            outbox.Add(new UpstreamEffect.LogUpstreamMessage(reason));
         }
     }
 
@@ -445,13 +445,13 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         State = UpstreamState.Waiting;
         _position = null;
         _payload = null;
-        outbox.Add(UpstreamEffect.AskPosition.Instance);
+        outbox.Add(UpstreamEffect.RequestReplicationPosition.Instance);
     }
 
     private void Send(long now, ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
     {
         _saidAt = now;
-        outbox.Add(new UpstreamEffect.Send(bytes));
+        outbox.Add(new UpstreamEffect.SendBytesToMaster(bytes));
     }
 
     private static bool TryId(string text, out ReplicationId id) => ReplicationId.TryParse(Encoding.Latin1.GetBytes(text), out id);

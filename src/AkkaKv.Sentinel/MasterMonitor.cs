@@ -70,7 +70,7 @@ public sealed class MasterMonitor
         _schedule = new ElectionSchedule(State, _votes);
         _subjective = new SubjectiveDownDetector(State, _schedule);
         _configuration = new ConfigurationSwitch(State);
-        Failover = new FailoverMachine(State, _votes, _schedule, _configuration);
+        Failover = new FailoverStateMachine(State, _votes, _schedule, _configuration);
         _leases = new LeaseGrantor(State, _votes, Failover, _schedule, restored);
         _desk = new VoteRequestHandler(State, _votes, Failover, _schedule, _leases);
         _reports = new InstanceReportHandler(State, Failover);
@@ -84,7 +84,7 @@ public sealed class MasterMonitor
     public string Name => State.Settings.Name;
 
     /// <summary>The beacons of the sentinel's machine; null: it cannot observe a master's exit itself.</summary>
-    public IBeacons? Beacons
+    public IProcessLivenessBeacons? Beacons
     {
         get => State.Beacons;
         init => State.Beacons = value;
@@ -113,7 +113,7 @@ public sealed class MasterMonitor
 
     internal MonitorState State { get; }
 
-    internal FailoverMachine Failover { get; }
+    internal FailoverStateMachine Failover { get; }
 
     internal bool MayVote => _votes.MayVote;
 
@@ -159,7 +159,7 @@ public sealed class MasterMonitor
 
     /// <summary>
     /// The RESP form of a vote request: votes if it still can. The reply must not be sent before the effects appended here, a
-    /// <see cref="Persist"/> among them, are performed.
+    /// <see cref="PersistMasterState"/> among them, are performed.
     /// </summary>
     /// <returns>This sentinel's current vote: the candidate's id and the election epoch.</returns>
     public (string Leader, long LeaderEpoch) Vote(long now, string candidate, long epoch, SentinelOutbox outbox)
@@ -180,7 +180,7 @@ public sealed class MasterMonitor
     /// </summary>
     private bool IsSignOfLifeOnly(SentinelInput input) => !Failover.IsRunning && State.IsAllUp && input switch
     {
-        ReplyArrived { Tag: CommandTag.Ping, Text: "PONG" } => true,
+        ReplyArrived { Tag: SentCommandPurpose.Ping, Text: "PONG" } => true,
         PeerMessageArrived { Message: SentinelHello { Phase: FailoverPhase.None } hello } => hello == State.FindPeer(hello.SenderId)?.Hello,
         _ => false,
     };
@@ -198,7 +198,7 @@ public sealed class MasterMonitor
                 }
 
                 break;
-            case HostReached reached:
+            case HostNameResolved reached:
                 State.ReachedHosts[reached.Name] = reached.Address;
                 break;
             case LinkLost lost:
@@ -281,7 +281,7 @@ public sealed class MasterMonitor
                 // A replica that has moved to another shard tells the other sentinels itself.
                 if (!dismissed.IsElsewhere)
                 {
-                    State.Outbox.Add(new TellPeers(new ReplicaForgotten(Name, State.Identity.Id, dismissed.Address)));
+                    State.Outbox.Add(new BroadcastToSentinels(new ReplicaForgotten(Name, State.Identity.Id, dismissed.Address)));
                 }
 
                 break;
@@ -292,7 +292,7 @@ public sealed class MasterMonitor
                 }
 
                 break;
-            case LossAccepted:
+            case DataLossAccepted:
                 foreach (var line in DataLossPlan.Describe(State))
                 {
                     State.Outbox.Add(new WriteLog(EventLevel.Warning, $"ACCEPT-DATA-LOSS {Name}: {line}"));
@@ -321,7 +321,7 @@ public sealed class MasterMonitor
             case FailuresSimulated simulated:
                 State.SimulatedFailures = simulated.Flags;
                 break;
-            case WatchEnded ended:
+            case MonitoringEnded ended:
                 End(ended.IsRemoved);
                 break;
             default:
@@ -393,20 +393,20 @@ public sealed class MasterMonitor
         }
 
         instance.Link.Answered(reply);
-        if (instance is WatchedMaster { RestartedAt: not null } master && reply is { Tag: CommandTag.Ping, Text: "PONG" })
+        if (instance is WatchedMaster { RestartedAt: not null } master && reply is { Tag: SentCommandPurpose.Ping, Text: "PONG" })
         {
             master.RestartedAt = null;
         }
 
         switch (reply.Tag)
         {
-            case CommandTag.Info when reply.Kind == ReplyKind.Text:
+            case SentCommandPurpose.Info when reply.Kind == ReplyKind.Text:
                 _reports.OnInfo(instance, reply.Text);
                 break;
-            case CommandTag.Handover when reply.Kind == ReplyKind.Error:
+            case SentCommandPurpose.Handover when reply.Kind == ReplyKind.Error:
                 Failover.OnHandoverRefused(reply.Text);
                 break;
-            case CommandTag.Ping when reply.Kind == ReplyKind.Error:
+            case SentCommandPurpose.Ping when reply.Kind == ReplyKind.Error:
                 instance.KillBusyScript();
                 break;
         }

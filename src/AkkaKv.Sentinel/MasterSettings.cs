@@ -67,7 +67,7 @@ public sealed record MasterSettings
     public long StuckAfterMs { get; init; } = StuckAfterDefaultMs;
 
     /// <summary>The names of renamed commands at the instances.</summary>
-    public CommandNames CommandNames { get; init; } = CommandNames.Usual;
+    public RenamedCommandNames CommandNames { get; init; } = RenamedCommandNames.Usual;
 
     /// <summary>
     /// Whether a broken link with a refused reconnection marks the instance down at once, without waiting for <see cref="DownAfterMs"/>. The process is gone,

@@ -39,7 +39,7 @@ internal sealed class MonitorState
 
     public IVoters Voters { get; }
 
-    public IBeacons? Beacons { get; set; }
+    public IProcessLivenessBeacons? Beacons { get; set; }
 
     /// <summary>The time of the present step, monotonic milliseconds.</summary>
     public long Now { get; set; }
@@ -215,7 +215,7 @@ internal sealed class MonitorState
     {
         var state = Snapshot();
         PromisedElsewhereSince = state.HasPromisedElsewhere ? Now : null;
-        Outbox.Add(new Persist(state));
+        Outbox.Add(new PersistMasterState(state));
     }
 
     /// <summary>The state to persist. After a promotion it names the promoted replica as master, in case this process crashes.</summary>

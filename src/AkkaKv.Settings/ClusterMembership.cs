@@ -90,4 +90,4 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
 /// <summary>The state of a data node that waits to be added to a cluster by hand.</summary>
 /// <param name="File">The file in which the node's <see cref="ClusterMembership"/> will be stored.</param>
 /// <param name="BusPort">The node's future cluster bus port.</param>
-public sealed record AwaitedCluster(string File, int BusPort);
+public sealed record PendingClusterMembership(string File, int BusPort);

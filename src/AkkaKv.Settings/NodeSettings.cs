@@ -64,7 +64,7 @@ public sealed record NodeSettings
     public ClusterMembership? Membership { get; init; }
 
     /// <summary>Set while the node waits to be added to a cluster by hand; otherwise null.</summary>
-    public AwaitedCluster? AwaitedCluster { get; init; }
+    public PendingClusterMembership? AwaitedCluster { get; init; }
 
     /// <summary>Whether the keys are divided among several masters.</summary>
     public bool HasShards => Shards.Count > 0 || AutoShards is not null || AwaitedCluster is not null;
@@ -147,7 +147,7 @@ public sealed record NodeSettings
     }
 
     /// <summary>These settings for a data node that waits to be added to a cluster.</summary>
-    public NodeSettings Awaiting(AwaitedCluster cluster) => WithoutData() with { AwaitedCluster = cluster };
+    public NodeSettings Awaiting(PendingClusterMembership cluster) => WithoutData() with { AwaitedCluster = cluster };
 
     /// <summary>These settings for a node without a shard: it has no data to persist, and no sentinel grants it a lease.</summary>
     private NodeSettings WithoutData() => this with
@@ -193,7 +193,7 @@ public sealed record NodeSettings
             Sentinel = SentinelSettings.Read(reader),
             Router = RouterSettings.Read(reader),
             Cluster = ClusterSettings.Read(reader),
-            Tls = TlsSection.Read(reader),
+            Tls = TlsSettingsReader.Read(reader),
             Http = HttpSettings.Read(reader),
             Log = LogSettings.Read(reader),
             Values = reader.ReadAllRows(),
@@ -302,7 +302,7 @@ public sealed record NodeSettings
 
         settings.Replication.Quorum.Check(settings, reader);
         CheckPorts(settings, reader);
-        TlsSection.Check(reader, settings.Tls, settings.TlsPort, settings.TlsLink);
+        TlsSettingsReader.Check(reader, settings.Tls, settings.TlsPort, settings.TlsLink);
         CheckAnnouncedAddresses(settings, reader);
     }
 

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Slots;
 
-/// <summary>Decides when the moves that <see cref="SlotBalance"/> plans are started: rarely, and not for a short-lived imbalance.</summary>
+/// <summary>Decides when the moves that <see cref="RebalancePlanner"/> plans are started: rarely, and not for a short-lived imbalance.</summary>
 /// <param name="isEmptied">Whether a shard is being drained at a given time, because its nodes are stopping.</param>
 /// <param name="isWatched">Whether a shard's master is watched.</param>
 /// <param name="canServe">Whether a shard has enough nodes to serve slots at a given time.</param>
@@ -58,7 +58,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
 
         // A shard that the map has never named is new.
         _withoutShare.UnionWith(known.Select(one => one.ShardName).Where(name => map.IndexOf(name) < 0));
-        _withoutShare.RemoveWhere(name => SlotBalance.HasItsShare(map, name, known.Count));
+        _withoutShare.RemoveWhere(name => RebalancePlanner.HasItsShare(map, name, known.Count));
         if (FindShare(map, view, known, now) is not { } share)
         {
             // A new shard with few slots also has its share if those slots carry enough load.
@@ -130,7 +130,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     private RebalanceMove? FindShare(SlotMap map, ClusterView view, List<ShardLoad> known, long now) =>
         !KnowsAll(view, known)
             ? null
-            : SlotBalance.Plan(
+            : RebalancePlanner.Plan(
                 map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && IsAble(map, view.Find(one.ShardName)!, now)))], _withoutShare);
 
     /// <summary>A shard without slots may lack the nodes to serve any.</summary>

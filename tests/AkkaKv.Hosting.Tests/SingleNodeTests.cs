@@ -161,7 +161,7 @@ public sealed class SingleNodeTests
     public async Task A_start_can_be_called_off()
     {
         using var source = new CancellationTokenSource();
-        using var loggers = new CancelWhenAsked(source);
+        using var loggers = new CancellingLoggerFactory(source);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => AkkaKvServer.StartAsync(loggerFactory: loggers, cancellationToken: source.Token));
         Assert.True(source.IsCancellationRequested);
     }
@@ -186,7 +186,7 @@ public sealed class SingleNodeTests
     }
 
     /// <summary>Cancels a node's start while it is under way, at the moment when it asks for a logger.</summary>
-    private sealed class CancelWhenAsked(CancellationTokenSource source) : ILoggerFactory
+    private sealed class CancellingLoggerFactory(CancellationTokenSource source) : ILoggerFactory
     {
         public ILogger CreateLogger(string categoryName)
         {

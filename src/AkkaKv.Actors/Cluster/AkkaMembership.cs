@@ -25,7 +25,7 @@ internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
     public IDisposable Subscribe(IActorRef subscriber)
     {
         var cluster = Cluster;
-        return new Subscription(system.SystemActorOf(Props.Create(() => new Translator(cluster, subscriber))));
+        return new MembershipSubscription(system.SystemActorOf(Props.Create(() => new MemberEventTranslator(cluster, subscriber))));
     }
 
     /// <inheritdoc/>
@@ -46,12 +46,12 @@ internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
             _ => ClusterMemberStatus.Up,
         });
 
-    private sealed class Subscription(IActorRef translator) : IDisposable
+    private sealed class MembershipSubscription(IActorRef translator) : IDisposable
     {
         public void Dispose() => translator.Tell(PoisonPill.Instance, ActorRefs.NoSender);
     }
 
-    private sealed class Translator(Akka.Cluster.Cluster cluster, IActorRef subscriber) : UntypedActor
+    private sealed class MemberEventTranslator(Akka.Cluster.Cluster cluster, IActorRef subscriber) : UntypedActor
     {
         protected override void PreStart() =>
             cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));

@@ -34,7 +34,7 @@ internal sealed class DowningActor : HandlerActor
     /// <summary>Creates the actor that downs unreachable cluster members.</summary>
     public DowningActor()
     {
-        Receive<CheckTick>(_ => OnCheck());
+        Receive<ReachabilityCheckTick>(_ => OnCheck());
         Receive<MembersReached>(OnReached);
     }
 
@@ -48,7 +48,7 @@ internal sealed class DowningActor : HandlerActor
         {
             if (_sawUnreachable || _cluster.State.Unreachable.Count > 0)
             {
-                self.Tell(CheckTick.Instance, ActorRefs.NoSender);
+                self.Tell(ReachabilityCheckTick.Instance, ActorRefs.NoSender);
             }
         });
     }
@@ -127,8 +127,8 @@ internal sealed class DowningActor : HandlerActor
             HasSeenGossip(member, state) || _reportedAt.ContainsKey(member.UniqueAddress.Uid))),
     ];
 
-    private sealed class CheckTick
+    private sealed class ReachabilityCheckTick
     {
-        public static readonly CheckTick Instance = new();
+        public static readonly ReachabilityCheckTick Instance = new();
     }
 }

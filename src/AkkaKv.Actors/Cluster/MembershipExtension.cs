@@ -7,15 +7,15 @@ internal static class MembershipExtension
 {
     /// <summary>The membership set by <see cref="UseMembership"/>, or else Akka.Cluster's.</summary>
     public static IMembership GetMembership(this IActorContext context) =>
-        context.System.TryGetExtension<Holder>(out var holder) ? holder.Membership : new AkkaMembership((ExtendedActorSystem)context.System);
+        context.System.TryGetExtension<MembershipHolder>(out var holder) ? holder.Membership : new AkkaMembership((ExtendedActorSystem)context.System);
 
     /// <summary>Sets the membership of a new actor system, before any of our actors is started in it.</summary>
-    public static void UseMembership(this ActorSystem system, IMembership membership) => system.RegisterExtension(new HolderId(membership));
+    public static void UseMembership(this ActorSystem system, IMembership membership) => system.RegisterExtension(new MembershipExtensionId(membership));
 
-    private sealed record Holder(IMembership Membership) : IExtension;
+    private sealed record MembershipHolder(IMembership Membership) : IExtension;
 
-    private sealed class HolderId(IMembership membership) : ExtensionIdProvider<Holder>
+    private sealed class MembershipExtensionId(IMembership membership) : ExtensionIdProvider<MembershipHolder>
     {
-        public override Holder CreateExtension(ExtendedActorSystem system) => new(membership);
+        public override MembershipHolder CreateExtension(ExtendedActorSystem system) => new(membership);
     }
 }

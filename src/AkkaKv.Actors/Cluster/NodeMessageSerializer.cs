@@ -263,7 +263,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 ViewDigest = manifest == ShardAnnouncementManifest ? reader.ReadInt64() : null,
                 ClusterId = HasMore(reader) ? reader.ReadString() : "",
                 Witness = HasMore(reader) && reader.ReadBoolean()
-                    ? new DataNodeEvidence(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64())
+                    ? new ClusterHistoryEvidence(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64())
                     : null,
                 AsksForSettings = HasMore(reader) && reader.ReadBoolean(),
                 Zone = HasMore(reader) ? reader.ReadString() : "",

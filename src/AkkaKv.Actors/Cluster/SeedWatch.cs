@@ -54,7 +54,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
 
         // Akka's seed node list has the configured seeds first, then former members.
         _seeds = [.. _cluster.Settings.SeedNodes.Take(settings.Cluster.Seeds.Count)];
-        Receive<Ask>(_ => OnAsk());
+        Receive<MembershipQueryTick>(_ => OnAsk());
         Receive<MembershipRequest>(OnMembershipAsked);
         Receive<OtherClusterNotice>(OnOtherCluster);
         Receive<ThisActorSystemQuarantinedEvent>(OnQuarantined);
@@ -68,7 +68,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     /// <inheritdoc/>
     protected override void PreStart()
     {
-        Timers.StartPeriodicTimer(nameof(Ask), Ask.Instance, AskInterval);
+        Timers.StartPeriodicTimer(nameof(MembershipQueryTick), MembershipQueryTick.Instance, AskInterval);
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
     }
 
@@ -249,8 +249,8 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
 
     private static HostPort ToHostPort(Address address) => new(address.Host!.Trim('[', ']'), address.Port!.Value);
 
-    private sealed class Ask
+    private sealed class MembershipQueryTick
     {
-        public static readonly Ask Instance = new();
+        public static readonly MembershipQueryTick Instance = new();
     }
 }

@@ -22,7 +22,7 @@ internal static class ActorAdapters
     public static IMailbox AsMailbox(this ICanTell actor, IActorRef? sender = null) => new ActorMailbox(actor, sender);
 
     /// <summary>Wraps an Akka log for use by a core.</summary>
-    public static ILog AsLog(this ILoggingAdapter log) => new CoreLog(log);
+    public static ILog AsLog(this ILoggingAdapter log) => new AkkaLogAdapter(log);
 
     private sealed record MachineExtension(Machine Machine) : IExtension;
 
@@ -36,7 +36,7 @@ internal static class ActorAdapters
         public void Post(object message) => actor.Tell(message, sender);
     }
 
-    private sealed class CoreLog(ILoggingAdapter log) : ILog
+    private sealed class AkkaLogAdapter(ILoggingAdapter log) : ILog
     {
         public void Debug(string format, params object?[] arguments) => Write(LogLevel.DebugLevel, null, format, arguments);
 

@@ -24,7 +24,7 @@ internal sealed class ActorRequests(ActorSystem system, SerialQueue queue)
     {
         var timer = queue.PostAfter(
             ListenTimeout, () => failed(new TimeoutException($"{section}: the port was not opened within {ListenTimeout.TotalMinutes:0} minutes")));
-        Send<object>(actor, Listen.Instance, answer =>
+        Send<object>(actor, OpenPortsRequest.Instance, answer =>
         {
             timer.Dispose();
             if (answer is Status.Failure failure)
@@ -35,7 +35,7 @@ internal sealed class ActorRequests(ActorSystem system, SerialQueue queue)
 
             try
             {
-                listening(((Listening)answer).EndPoint);
+                listening(((PortsOpened)answer).EndPoint);
             }
             catch (Exception e)
             {

@@ -3,24 +3,24 @@ using AkkaKv.Node;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Schedules a core's work by messages to its actor, which must pass each <see cref="Work"/> to <see cref="Run"/>.</summary>
+/// <summary>Schedules a core's work by messages to its actor, which must pass each <see cref="ScheduledActorWork"/> to <see cref="Run"/>.</summary>
 internal sealed class ActorTurnScheduler(IActorRef self, ITimerScheduler timers) : ITurnScheduler
 {
     /// <inheritdoc/>
-    public void Post(Action work) => self.Tell(new Work(this, work), ActorRefs.NoSender);
+    public void Post(Action work) => self.Tell(new ScheduledActorWork(this, work), ActorRefs.NoSender);
 
     /// <inheritdoc/>
-    public void StartTimer(string name, TimeSpan delay, Action work) => timers.StartSingleTimer(name, new Work(this, work), delay);
+    public void StartTimer(string name, TimeSpan delay, Action work) => timers.StartSingleTimer(name, new ScheduledActorWork(this, work), delay);
 
     /// <inheritdoc/>
     public void StartPeriodicTimer(string name, TimeSpan delay, TimeSpan interval, Action work) =>
-        timers.StartPeriodicTimer(name, new Work(this, work), delay, interval);
+        timers.StartPeriodicTimer(name, new ScheduledActorWork(this, work), delay, interval);
 
     /// <inheritdoc/>
     public void CancelTimer(string name) => timers.Cancel(name);
 
     /// <summary>Runs scheduled work, unless it was scheduled before the actor restarted: the mailbox survives a restart, but the old cores must not act any more.</summary>
-    public void Run(Work work)
+    public void Run(ScheduledActorWork work)
     {
         if (work.Owner == this)
         {
@@ -29,5 +29,5 @@ internal sealed class ActorTurnScheduler(IActorRef self, ITimerScheduler timers)
     }
 
     /// <summary>The message by which an actor is asked to run a scheduled action.</summary>
-    internal sealed record Work(ActorTurnScheduler Owner, Action Action);
+    internal sealed record ScheduledActorWork(ActorTurnScheduler Owner, Action Action);
 }

@@ -29,7 +29,7 @@ internal sealed class ClusterActors : IClusterActorSystem
     private readonly RejoinLoop _rejoining;
     private readonly RejoinState _memory = new();
     private LocalActors _localActors = new(ActorRefs.Nobody, null, ActorRefs.Nobody);
-    private (AskToLeave Request, Action<LeaveVerdict> Answered)? _leaving;
+    private (AwaitLeavePermission Request, Action<LeaveVerdict> Answered)? _leaving;
     private volatile ActorSystem _system;
     private volatile IActorRef _node = ActorRefs.Nobody;
     private volatile IActorRef _place = ActorRefs.Nobody;
@@ -89,7 +89,7 @@ internal sealed class ClusterActors : IClusterActorSystem
             return;
         }
 
-        _leaving = (new AskToLeave(_context.Machine.Clock.MonotonicMs), answered);
+        _leaving = (new AwaitLeavePermission(_context.Machine.Clock.MonotonicMs), answered);
         SendLeaveRequest();
     }
 

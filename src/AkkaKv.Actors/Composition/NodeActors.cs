@@ -110,7 +110,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
             return;
         }
 
-        Requests.Send<object>(Keyspace, AkkaKv.Node.DataNode.AwaitData.Instance, answer =>
+        Requests.Send<object>(Keyspace, AkkaKv.Node.DataNode.AwaitDataLoaded.Instance, answer =>
         {
             if (answer is Status.Failure failure)
             {
@@ -140,13 +140,13 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     }
 
     /// <inheritdoc/>
-    public void FindSuccessor(Action<bool> answered) => Requests.Send(Keyspace, HasSuccessor.Instance, answered);
+    public void FindSuccessor(Action<bool> answered) => Requests.Send(Keyspace, HasSuccessorQuery.Instance, answered);
 
     /// <inheritdoc/>
     public void HandOver(Action done) => _cluster?.HandOver(done);
 
     /// <inheritdoc/>
-    public void Save(PrepareStop how, Action<StopAnswer> answered) => Requests.Send(Keyspace, how, answered);
+    public void Save(PrepareStop how, Action<PrepareStopResult> answered) => Requests.Send(Keyspace, how, answered);
 
     /// <inheritdoc/>
     public void Drain(Action drained) => Requests.Send<object>(Router, DrainRouter.Instance, _ => drained());

@@ -92,7 +92,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
     /// <inheritdoc/>
     protected override void OnReceive(object message)
     {
-        if (message is AwaitData)
+        if (message is AwaitDataLoaded)
         {
             AnswerWhenLoaded(Sender);
         }

@@ -20,7 +20,7 @@ public sealed class InlineDispatcher : MessageDispatcher
     private static readonly TimeSpan BorrowedMax = TimeSpan.FromMilliseconds(1);
 
     /// <summary>Each dispatcher has its own per-thread queue of mailboxes: a remoting mailbox must not wait behind a long keyspace command.</summary>
-    private readonly ThreadLocal<Trampoline> _trampoline = new(() => new Trampoline());
+    private readonly ThreadLocal<ThreadMailboxQueue> _trampoline = new(() => new ThreadMailboxQueue());
 
     /// <summary>This dispatcher's actors always finish quickly, so they may run on threads that are otherwise never borrowed.</summary>
     private readonly bool _neverWaits;
@@ -57,7 +57,7 @@ public sealed class InlineDispatcher : MessageDispatcher
         // The dispatcher owns no threads, so there is nothing to shut down.
     }
 
-    internal sealed class Trampoline
+    internal sealed class ThreadMailboxQueue
     {
         private readonly Queue<IRunnable> _waiting = new();
         private bool _running;

@@ -13,7 +13,7 @@ namespace AkkaKv.Actors.Dispatch;
 /// </summary>
 internal sealed class SentinelDispatcher : MessageDispatcher
 {
-    private readonly ThreadLocal<InlineDispatcher.Trampoline> _trampoline = new(() => new InlineDispatcher.Trampoline());
+    private readonly ThreadLocal<InlineDispatcher.ThreadMailboxQueue> _trampoline = new(() => new InlineDispatcher.ThreadMailboxQueue());
     private readonly Lock _gate = new();
     private volatile bool _mayWait = true;
 
@@ -23,7 +23,7 @@ internal sealed class SentinelDispatcher : MessageDispatcher
     /// <inheritdoc/>
     public override void Dispatch(ActorCell cell, Envelope envelope)
     {
-        if (envelope.Message is not (TellPeers or TellPeer) && !HeartbeatLinks.Carries(envelope.Message))
+        if (envelope.Message is not (BroadcastToSentinels or SendToPeerSentinel) && !HeartbeatLinks.Carries(envelope.Message))
         {
             lock (_gate)
             {

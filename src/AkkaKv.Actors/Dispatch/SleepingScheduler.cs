@@ -25,7 +25,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
     /// <summary>Batched heartbeats are flushed after this many scheduler entries have run, even if more entries are due.</summary>
     private const int BatchLengthMax = 128;
 
-    private readonly PriorityQueue<Entry, long> _entries = new();
+    private readonly PriorityQueue<ScheduledTimer, long> _entries = new();
     private readonly object _lock = new();
     private readonly Thread _thread;
     private int _entriesAfterPurge = 64;
@@ -102,7 +102,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 
     private void Add(TimeSpan delay, TimeSpan? interval, Action action, ICancelable? cancelable)
     {
-        var entry = new Entry(action, interval, cancelable);
+        var entry = new ScheduledTimer(action, interval, cancelable);
         lock (_lock)
         {
             if (_stopped)
@@ -126,7 +126,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         ? OnBeat(Math.Max(dueTicks + (interval / 2), Monotonic().Ticks), interval)
         : Math.Max(dueTicks + interval, Monotonic().Ticks);
 
-    private void Enqueue(Entry entry, long dueTicks)
+    private void Enqueue(ScheduledTimer entry, long dueTicks)
     {
         // Cancelled entries stay in the heap until they are due. Purge them when they may be the majority.
         if (_entries.Count >= 2 * _entriesAfterPurge)
@@ -159,7 +159,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
     }
 
     /// <summary>Takes the next due timer entry. Returns null if the scheduler has stopped, or if nothing is due and the caller does not wait.</summary>
-    private Entry? TakeDue(bool waits)
+    private ScheduledTimer? TakeDue(bool waits)
     {
         lock (_lock)
         {
@@ -199,7 +199,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    private void Perform(Entry entry)
+    private void Perform(ScheduledTimer entry)
     {
         try
         {
@@ -213,7 +213,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 
     private static TimeSpan Monotonic() => Stopwatch.GetElapsedTime(0);
 
-    private sealed record Entry(Action Action, TimeSpan? Interval, ICancelable? Cancelable)
+    private sealed record ScheduledTimer(Action Action, TimeSpan? Interval, ICancelable? Cancelable)
     {
         public bool IsCanceled => Cancelable is { IsCancellationRequested: true };
     }

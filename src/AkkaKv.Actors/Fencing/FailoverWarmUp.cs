@@ -69,6 +69,6 @@ internal static class FailoverWarmUp
 
         // Warm up the .NET code used to count the members' confirmations and to admit a router.
         new long[] { 2, 1, 0 }.AsSpan().Sort();
-        _ = RouterProof.Of(Name, Name);
+        _ = RouterChallengeResponse.Of(Name, Name);
     }
 }

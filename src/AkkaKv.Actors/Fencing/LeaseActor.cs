@@ -26,7 +26,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
         _fence = fence;
         _sentinels = new SentinelRefs(new ActorClusterLinks(Context, Self));
         _keeper = new LeaseKeeper(settings, fence, _sentinels, turns, Context.GetMachine(), Context.GetActorLog().AsLog());
-        Receive<ActorTurnScheduler.Work>(turns.Run);
+        Receive<ActorTurnScheduler.ScheduledActorWork>(turns.Run);
         Receive<LeaseGrant>(_keeper.OnGrant);
         Receive<ClusterMember>(OnMember);
         Receive<FenceRequest>(OnFenceRequest);

@@ -66,7 +66,7 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
                     writer.Write(m.Establishes);
                 }
 
-                TrailingField.Write(writer, m.Beacon, m.ClusterId);
+                OptionalTrailingString.Write(writer, m.Beacon, m.ClusterId);
                 break;
             case LeaseGrant m:
                 writer.Write(m.AskedAt);
@@ -125,7 +125,7 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
         new(masterName, runId, term, reader.ReadInt64(), new HostPort(reader.ReadString(), reader.ReadInt32()), reader.ReadBoolean());
 
     private static LeaseRequest ReadEnd(BinaryReader reader, LeaseRequest request) =>
-        request with { Beacon = TrailingField.Read(reader), ClusterId = TrailingField.Read(reader) };
+        request with { Beacon = OptionalTrailingString.Read(reader), ClusterId = OptionalTrailingString.Read(reader) };
 
     private static LeaseGrant ReadGrant(BinaryReader reader, string masterName, string runId, int term) =>
         new(masterName, runId, term, reader.ReadInt64(), reader.ReadString(), reader.ReadInt64(), reader.ReadInt32());

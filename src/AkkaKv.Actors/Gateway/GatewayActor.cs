@@ -17,7 +17,7 @@ public sealed class GatewayActor : HandlerActor
 {
     private readonly ClientPorts _ports;
 
-    /// <summary>Creates a gateway that opens its ports when it receives <see cref="Listen"/>.</summary>
+    /// <summary>Creates a gateway that opens its ports when it receives <see cref="OpenPortsRequest"/>.</summary>
     /// <param name="settings">The addresses and ports on which the gateway listens.</param>
     /// <param name="inForce">The live settings that say which clients are accepted, and how many. CONFIG SET changes them on the keyspace's turn.</param>
     /// <param name="tls">The TLS certificates of the gateway's ports.</param>
@@ -30,7 +30,7 @@ public sealed class GatewayActor : HandlerActor
         var mailbox = keyspace.AsMailbox();
         var clients = new ClientContext(mailbox, Self.AsMailbox(), traffic, desk, machine.Clock, machine.Workers, new RequestRound(machine.Network, mailbox));
         _ports = new ClientPorts(settings, inForce, tls, machine.Network, clients, Context.GetActorLog().AsLog());
-        Receive<Listen>(_ => OnListen());
+        Receive<OpenPortsRequest>(_ => OnListen());
         Receive<DataLoaded>(_ => OnDataLoaded());
         Receive<SocketAccepted>(accepted => _ports.Admit(accepted.Socket));
         Receive<SocketClosed>(closed => _ports.Forget(closed.Connection));

@@ -69,7 +69,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             _memory.Saved += _announcer.PublishRecord;
         }
 
-        Receive<ActorTurnScheduler.Work>(_turns.Run);
+        Receive<ActorTurnScheduler.ScheduledActorWork>(_turns.Run);
         Receive<MessagePublished>(OnPublished);
         Receive<ClusterMember>(OnMember);
         Receive<NodeAnnouncement>(OnAnnouncement);
@@ -85,7 +85,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         Receive<RebalanceRequest>(OnShareAsked);
         Receive<QuorumNodesUpdate>(told => _keyspace.Tell(told, Sender));
         Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Assignment}").Tell(new VerifiedAssignment(told), Self));
-        Receive<AskSentinels>(_ => OnAskSentinels());
+        Receive<CollectSentinelViews>(_ => OnAskSentinels());
         Receive<SentinelViewRequest>(OnViewAsked);
     }
 

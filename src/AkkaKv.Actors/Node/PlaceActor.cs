@@ -26,7 +26,7 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
         _departure = new NodeDeparture(
             settings, shards.LeaveTimeout, sentinels, links, keyspace.AsMailbox(Self), turns, Context.GetMachine(), Context.GetActorLog().AsLog());
         var assignment = new ShardAssignment(settings.IsSpare, _departure, keyspace.AsMailbox(Self), turns, changed);
-        Receive<ActorTurnScheduler.Work>(turns.Run);
+        Receive<ActorTurnScheduler.ScheduledActorWork>(turns.Run);
         Receive<ClusterMember>(member => sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
 
         // Only NodeActor knows the cluster id. It drops another cluster's assignment, and returns any other as VerifiedAssignment.
@@ -34,7 +34,7 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
         Receive<VerifiedAssignment>(told => assignment.OnNotice(told.Assignment));
         Receive<OperatorAssignment>(assignment.OnChosen);
         Receive<ReleaseAssignmentResult>(assignment.OnReleased);
-        Receive<AskToLeave>(ask => _departure.Begin(ask, Sender.AsMailbox(Self)));
+        Receive<AwaitLeavePermission>(ask => _departure.Begin(ask, Sender.AsMailbox(Self)));
         Receive<LeavePermissionRequest>(asked => _departure.OnAskedByDataNode(asked, Sender.AsMailbox(Self)));
         Receive<LeavePermissionResponse>(OnAnswered);
     }

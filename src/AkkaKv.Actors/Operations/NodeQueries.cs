@@ -45,7 +45,7 @@ public sealed class NodeQueries(RunningNode node)
 
         try
         {
-            var answer = await member.Ask<SentinelViews>(AskSentinels.Instance, ViewTimeout).ConfigureAwait(false);
+            var answer = await member.Ask<SentinelViews>(CollectSentinelViews.Instance, ViewTimeout).ConfigureAwait(false);
             return answer.Views;
         }
         catch (AskTimeoutException)

@@ -6,9 +6,9 @@ using AkkaKv.Node.Operations;
 namespace AkkaKv.Actors.Operations;
 
 /// <summary>Asks the local node actor for the views of all sentinels; answered with <see cref="SentinelViews"/>.</summary>
-internal sealed class AskSentinels
+internal sealed class CollectSentinelViews
 {
-    public static readonly AskSentinels Instance = new();
+    public static readonly CollectSentinelViews Instance = new();
 }
 
 /// <summary>The views of the sentinels that answered in time.</summary>

@@ -16,7 +16,7 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
     private const long ReuseMs = 750;
 
     private readonly Lock _gate = new();
-    private Task<Round>? _latest;
+    private Task<CollectedStatus>? _latest;
 
     /// <summary>The state of the certificates and secret files of this process.</summary>
     public CredentialOutlook Credentials =>
@@ -36,7 +36,7 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
     public static StatusCollector? Of(IActorContext context) => context.System.TryGetExtension<StatusCollector>(out var collector) ? collector : null;
 
     /// <summary>Registers the collector with one of the node's actor systems, so that its actors can find it.</summary>
-    public void Register(ActorSystem system) => system.RegisterExtension(new Id(this));
+    public void Register(ActorSystem system) => system.RegisterExtension(new StatusCollectorExtensionId(this));
 
     /// <summary>Returns the cluster status, reusing a recently collected one if possible.</summary>
     public async Task<ClusterStatus> GetAsync() => (await FindRound().ConfigureAwait(false)).Status;
@@ -49,7 +49,7 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
 
     private static string Section(string value) => $"# Status\r\n{IStatusSource.Section}:{value}\r\n";
 
-    private Task<Round> FindRound()
+    private Task<CollectedStatus> FindRound()
     {
         lock (_gate)
         {
@@ -63,12 +63,12 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
         }
     }
 
-    private async Task<Round> CollectAsync()
+    private async Task<CollectedStatus> CollectAsync()
     {
         var (queries, settings) = (new NodeQueries(node), node.Settings);
         var views = await queries.GatherViewsAsync().ConfigureAwait(false);
         var own = await queries.InspectAsync().ConfigureAwait(false);
-        var status = Diagnosis.Of(new StatusFacts(settings.Name, clock.UnixMs(), own, views)
+        var status = Diagnosis.Of(new HealthCheckInput(settings.Name, clock.UnixMs(), own, views)
         {
             ExpectsSentinels = settings.Cluster.Enabled && (settings.Replication.Fencing || !settings.Has(RoleSet.Data)),
             AwaitsCluster = settings.AwaitedCluster is not null,
@@ -79,12 +79,12 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
         });
 
         // The status is serialised to JSON here, so that no thread that serves clients has to do it.
-        return new Round(status, Section(StatusJson.Write(status)), Section(StatusJson.Write(status.Redact())), clock.MonotonicMs);
+        return new CollectedStatus(status, Section(StatusJson.Write(status)), Section(StatusJson.Write(status.Redact())), clock.MonotonicMs);
     }
 
-    private sealed record Round(ClusterStatus Status, string Section, string RedactedSection, long EndedAtMs);
+    private sealed record CollectedStatus(ClusterStatus Status, string Section, string RedactedSection, long EndedAtMs);
 
-    private sealed class Id(StatusCollector collector) : ExtensionIdProvider<StatusCollector>
+    private sealed class StatusCollectorExtensionId(StatusCollector collector) : ExtensionIdProvider<StatusCollector>
     {
         public override StatusCollector CreateExtension(ExtendedActorSystem system) => collector;
     }

@@ -16,8 +16,8 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     private const int RoutesMax = 32;
     private const int HeaderLengthMax = 256;
 
-    private volatile Outbound[] _outbound = [];
-    private Inbound[] _inbound = [];
+    private volatile OutboundFrameHeader[] _outbound = [];
+    private InboundFrameHeader[] _inbound = [];
 
     /// <summary>
     /// Announces that a node accepts heartbeat frames. Earlier versions read it as Akka.Remote's heartbeat; see <see cref="LinkLiveness.Receipt"/>.
@@ -50,7 +50,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
 
         var manifest = serializer.Manifest(message);
         var header = Encoding.UTF8.GetBytes(FormattableString.Invariant($"\0{receiver}#{uid} {from.Name}#{from.Uid} {serializer.Identifier} {manifest}\n"));
-        _outbound = [.. _outbound.TakeLast(RoutesMax), new Outbound(receiver, uid, sender, message.GetType(), serializer, manifest, header)];
+        _outbound = [.. _outbound.TakeLast(RoutesMax), new OutboundFrameHeader(receiver, uid, sender, message.GetType(), serializer, manifest, header)];
         return [.. header, .. serializer.ToBinary(message)];
     }
 
@@ -81,7 +81,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
         }
     }
 
-    private Inbound? FindRoute(ReadOnlySpan<byte> frame)
+    private InboundFrameHeader? FindRoute(ReadOnlySpan<byte> frame)
     {
         foreach (var known in _inbound)
         {
@@ -104,16 +104,16 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
             return null;
         }
 
-        var route = new Inbound(frame[..(end + 1)].ToArray(), receiver, system.Provider.ResolveActorRef($"{node}/user/{from}"),
+        var route = new InboundFrameHeader(frame[..(end + 1)].ToArray(), receiver, system.Provider.ResolveActorRef($"{node}/user/{from}"),
             int.Parse(serializer, CultureInfo.InvariantCulture), manifest);
         _inbound = [.. _inbound.TakeLast(RoutesMax), route];
         return route;
     }
 
-    private sealed record Outbound(
+    private sealed record OutboundFrameHeader(
         string Receiver, long Uid, IActorRef Sender, Type Type, SerializerWithStringManifest Serializer, string Manifest, byte[] Header);
 
-    private sealed record Inbound(byte[] Header, IActorRef Receiver, IActorRef Sender, int Serializer, string Manifest)
+    private sealed record InboundFrameHeader(byte[] Header, IActorRef Receiver, IActorRef Sender, int Serializer, string Manifest)
     {
         public RecentMessageCache Recent { get; } = new();
     }

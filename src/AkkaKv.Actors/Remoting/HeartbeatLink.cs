@@ -23,10 +23,10 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
     private bool IsSettled => Volatile.Read(ref _settled) == Volatile.Read(ref _sentByRemoting);
 
     /// <summary>The actor <c>/user/NAME</c> of whichever process has the node's address.</summary>
-    public ICanTell At(string actorName) => new Target(this, actorName, actor: null);
+    public ICanTell At(string actorName) => new RemoteActorTarget(this, actorName, actor: null);
 
     /// <summary>A message target for one specific actor directly below the other node's <c>/user</c>.</summary>
-    public ICanTell At(IActorRef actor) => new Target(this, actor.Path.Name, actor);
+    public ICanTell At(IActorRef actor) => new RemoteActorTarget(this, actor.Path.Name, actor);
 
     /// <summary>
     /// Called when a new connection has opened. Akka.Remote may switch to it, so the next message goes through Akka.Remote to find out. Returns the codec for
@@ -44,7 +44,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
     /// <summary>Forgets a connection to the other node that has closed.</summary>
     public void OnClosed(NodeAssociation connection) => Interlocked.CompareExchange(ref _connection, null, connection);
 
-    private void Send(Target target, object message, IActorRef? sender)
+    private void Send(RemoteActorTarget target, object message, IActorRef? sender)
     {
         var connection = HeartbeatLinks.Carries(message) && Volatile.Read(ref _connection) is { TakesHeartbeats: true } able ? able : null;
         if (connection is not null && IsSettled && connection.TryWriteHeartbeat(target.Name, target.Uid, message, sender))
@@ -90,7 +90,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 
     private ActorSelection Select(string actorName) => system.ActorSelection(new RootActorPath(node) / "user" / actorName);
 
-    private sealed class Target(HeartbeatLink link, string name, IActorRef? actor) : ICanTell
+    private sealed class RemoteActorTarget(HeartbeatLink link, string name, IActorRef? actor) : ICanTell
     {
         public string Name => name;
 

@@ -11,7 +11,7 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
     private readonly ConcurrentDictionary<Address, HeartbeatLink> _links = new();
 
     /// <summary>The heartbeat links of an actor system.</summary>
-    public static HeartbeatLinks Of(ActorSystem system) => system.WithExtension<HeartbeatLinks, Provider>();
+    public static HeartbeatLinks Of(ActorSystem system) => system.WithExtension<HeartbeatLinks, HeartbeatLinksExtensionId>();
 
     /// <summary>Whether a message is sent in heartbeat frames: the small periodic messages, and the failover messages that are interleaved with them.</summary>
     public static bool Carries(object message) =>
@@ -21,7 +21,7 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
     /// <summary>The heartbeat link to the node with the given Akka address.</summary>
     public HeartbeatLink To(Address node) => _links.GetOrAdd(node, static (node, system) => new HeartbeatLink(system, node), system);
 
-    private sealed class Provider : ExtensionIdProvider<HeartbeatLinks>
+    private sealed class HeartbeatLinksExtensionId : ExtensionIdProvider<HeartbeatLinks>
     {
         public override HeartbeatLinks CreateExtension(ExtendedActorSystem system) => new(system);
     }

@@ -28,10 +28,10 @@ internal sealed class HyperionGuard : ITypeFilter
 
     private const int DepthMax = 16;
 
-    private readonly Dictionary<Type, Shape> _shapes;
+    private readonly Dictionary<Type, AllowedTypeLayout> _shapes;
 
     /// <summary>Creates a guard that allows only the listed types in Hyperion messages.</summary>
-    public HyperionGuard(IEnumerable<Type> listed) => _shapes = listed.Distinct().ToDictionary(type => type, type => new Shape(
+    public HyperionGuard(IEnumerable<Type> listed) => _shapes = listed.Distinct().ToDictionary(type => type, type => new AllowedTypeLayout(
         type,
         Encoding.UTF8.GetBytes(NameOf(type)),
 
@@ -78,7 +78,7 @@ internal sealed class HyperionGuard : ITypeFilter
     private static int TakeLength(ref ReadOnlySpan<byte> rest) =>
         BinaryPrimitives.ReadInt32LittleEndian(Take(ref rest, sizeof(int))) is >= 0 and var length ? length : throw Refusal("a length is negative");
 
-    private void SkipObject(ref ReadOnlySpan<byte> rest, Type? declared, List<Shape> seen, int depth)
+    private void SkipObject(ref ReadOnlySpan<byte> rest, Type? declared, List<AllowedTypeLayout> seen, int depth)
     {
         if (depth > DepthMax)
         {
@@ -133,7 +133,7 @@ internal sealed class HyperionGuard : ITypeFilter
         Take(ref rest, length);
     }
 
-    private Shape? TakeType(ref ReadOnlySpan<byte> rest, List<Shape> seen)
+    private AllowedTypeLayout? TakeType(ref ReadOnlySpan<byte> rest, List<AllowedTypeLayout> seen)
     {
         var kind = Take(ref rest, 1)[0];
         if (kind == NumberedType)
@@ -162,5 +162,5 @@ internal sealed class HyperionGuard : ITypeFilter
         return null;
     }
 
-    private sealed record Shape(Type Type, byte[] Name, Type[] Fields);
+    private sealed record AllowedTypeLayout(Type Type, byte[] Name, Type[] Fields);
 }

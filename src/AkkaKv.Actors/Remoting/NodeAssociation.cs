@@ -216,14 +216,14 @@ internal sealed class NodeAssociation : AssociationHandle
                 return false;
             }
 
-            var length = _unsentLength + Frames.HeaderLength + payload.Length;
+            var length = _unsentLength + LengthPrefixedFrames.HeaderLength + payload.Length;
             if (length > _unsent.Length)
             {
                 Array.Resize(ref _unsent, Math.Max(length, _unsent.Length * 2));
             }
 
             BinaryPrimitives.WriteInt32LittleEndian(_unsent.AsSpan(_unsentLength), payload.Length);
-            payload.CopyTo(_unsent.AsSpan(_unsentLength + Frames.HeaderLength));
+            payload.CopyTo(_unsent.AsSpan(_unsentLength + LengthPrefixedFrames.HeaderLength));
             _unsentLength = length;
             return true;
         }
@@ -232,7 +232,7 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Sends a receipt if one is due, also for a partial frame, because a long frame may take long to arrive.</summary>
     private void Acknowledge(ReadOnlySpan<byte> unread)
     {
-        var isReceipt = unread.Length == Frames.HeaderLength + LinkLiveness.Receipt.Length && unread.EndsWith(LinkLiveness.Receipt);
+        var isReceipt = unread.Length == LengthPrefixedFrames.HeaderLength + LinkLiveness.Receipt.Length && unread.EndsWith(LinkLiveness.Receipt);
         bool isDue;
         lock (_gate)
         {
@@ -332,15 +332,15 @@ internal sealed class NodeAssociation : AssociationHandle
     {
         using var batch = HeartbeatBatch.Open();
         var start = 0;
-        while (bytes.Length - start >= Frames.HeaderLength)
+        while (bytes.Length - start >= LengthPrefixedFrames.HeaderLength)
         {
-            frameLength = Frames.HeaderLength + Frames.LengthOf(bytes[start..], _frameLengthMax);
+            frameLength = LengthPrefixedFrames.HeaderLength + LengthPrefixedFrames.LengthOf(bytes[start..], _frameLengthMax);
             if (bytes.Length - start < frameLength)
             {
                 return start;
             }
 
-            var frame = bytes.Slice(start + Frames.HeaderLength, frameLength - Frames.HeaderLength);
+            var frame = bytes.Slice(start + LengthPrefixedFrames.HeaderLength, frameLength - LengthPrefixedFrames.HeaderLength);
             if (_heartbeats is not null && HeartbeatFrames.IsHeartbeat(frame))
             {
                 _heartbeats.Deliver(frame);

@@ -25,7 +25,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     private readonly SecretPair _secret = new(secret, previousSecret);
 
     /// <summary>The kind of a handshake frame, sent as its first byte.</summary>
-    private enum Kind : byte
+    private enum HandshakeFrameKind : byte
     {
         Hello = 1,
         Challenge = 2,
@@ -46,11 +46,11 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     public async Task CallAsync(Stream stream, string called, CancellationToken cancellation)
     {
         var hello = EncodeHello(self, called, RandomNumberGenerator.GetBytes(NonceLength));
-        await Frames.WriteAsync(stream, hello, cancellation).ConfigureAwait(false);
-        var challenge = await ReadAsync(stream, Kind.Challenge, cancellation).ConfigureAwait(false);
-        await Frames.WriteAsync(stream, Prove(_secret.Current, Kind.Proof, hello, challenge), cancellation).ConfigureAwait(false);
-        var welcome = await ReadAsync(stream, Kind.Welcome, cancellation).ConfigureAwait(false);
-        if (!CryptographicOperations.FixedTimeEquals(welcome, Prove(_secret.Current, Kind.Welcome, hello, challenge)))
+        await LengthPrefixedFrames.WriteAsync(stream, hello, cancellation).ConfigureAwait(false);
+        var challenge = await ReadAsync(stream, HandshakeFrameKind.Challenge, cancellation).ConfigureAwait(false);
+        await LengthPrefixedFrames.WriteAsync(stream, Prove(_secret.Current, HandshakeFrameKind.Proof, hello, challenge), cancellation).ConfigureAwait(false);
+        var welcome = await ReadAsync(stream, HandshakeFrameKind.Welcome, cancellation).ConfigureAwait(false);
+        if (!CryptographicOperations.FixedTimeEquals(welcome, Prove(_secret.Current, HandshakeFrameKind.Welcome, hello, challenge)))
         {
             throw new NodeRefusedException(RefusalReason.OtherSecret, byThisSide: true);
         }
@@ -63,7 +63,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     /// <inheritdoc cref="CallAsync"/>
     public async Task<string> AnswerAsync(Stream stream, NodeRefusedException? objection, CancellationToken cancellation)
     {
-        var hello = await ReadAsync(stream, Kind.Hello, cancellation).ConfigureAwait(false);
+        var hello = await ReadAsync(stream, HandshakeFrameKind.Hello, cancellation).ConfigureAwait(false);
         var version = Decode(hello, out var caller, out var called);
         if (version != Version)
         {
@@ -76,18 +76,18 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         }
         if (objection is null)
         {
-            byte[] challenge = [(byte)Kind.Challenge, .. RandomNumberGenerator.GetBytes(NonceLength)];
-            await Frames.WriteAsync(stream, challenge, cancellation).ConfigureAwait(false);
-            var proof = await ReadAsync(stream, Kind.Proof, cancellation).ConfigureAwait(false);
+            byte[] challenge = [(byte)HandshakeFrameKind.Challenge, .. RandomNumberGenerator.GetBytes(NonceLength)];
+            await LengthPrefixedFrames.WriteAsync(stream, challenge, cancellation).ConfigureAwait(false);
+            var proof = await ReadAsync(stream, HandshakeFrameKind.Proof, cancellation).ConfigureAwait(false);
             if (_secret.Accepted.FirstOrDefault(known =>
-                CryptographicOperations.FixedTimeEquals(proof, Prove(known, Kind.Proof, hello, challenge))) is { } shared)
+                CryptographicOperations.FixedTimeEquals(proof, Prove(known, HandshakeFrameKind.Proof, hello, challenge))) is { } shared)
             {
-                await Frames.WriteAsync(stream, Prove(shared, Kind.Welcome, hello, challenge), cancellation).ConfigureAwait(false);
+                await LengthPrefixedFrames.WriteAsync(stream, Prove(shared, HandshakeFrameKind.Welcome, hello, challenge), cancellation).ConfigureAwait(false);
                 return caller;
             }
             objection = new NodeRefusedException(RefusalReason.OtherSecret, byThisSide: true);
         }
-        await Frames.WriteAsync(stream, [(byte)Kind.Refusal, (byte)objection.Reason], cancellation).ConfigureAwait(false);
+        await LengthPrefixedFrames.WriteAsync(stream, [(byte)HandshakeFrameKind.Refusal, (byte)objection.Reason], cancellation).ConfigureAwait(false);
         throw objection;
     }
 
@@ -96,7 +96,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     internal static byte Decode(ReadOnlySpan<byte> hello, out string caller, out string called)
     {
         caller = called = "";
-        if (hello.Length < 2 + Magic.Length || hello[0] != (byte)Kind.Hello || !hello[1..].StartsWith(Magic))
+        if (hello.Length < 2 + Magic.Length || hello[0] != (byte)HandshakeFrameKind.Hello || !hello[1..].StartsWith(Magic))
         {
             throw new InvalidDataException("it does not speak the nodes' protocol");
         }
@@ -114,7 +114,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     }
 
     internal static byte[] EncodeHello(string caller, string called, ReadOnlySpan<byte> nonce) =>
-        [(byte)Kind.Hello, .. Magic, Version, .. Sized(caller), .. Sized(called), .. nonce];
+        [(byte)HandshakeFrameKind.Hello, .. Magic, Version, .. Sized(caller), .. Sized(called), .. nonce];
 
     private static byte[] Sized(string text)
     {
@@ -135,10 +135,10 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         return text;
     }
 
-    private static async Task<byte[]> ReadAsync(Stream stream, Kind expected, CancellationToken cancellation)
+    private static async Task<byte[]> ReadAsync(Stream stream, HandshakeFrameKind expected, CancellationToken cancellation)
     {
-        var frame = await Frames.ReadAsync(stream, FrameLengthMax, cancellation).ConfigureAwait(false);
-        if (frame is [(byte)Kind.Refusal, var reason])
+        var frame = await LengthPrefixedFrames.ReadAsync(stream, FrameLengthMax, cancellation).ConfigureAwait(false);
+        if (frame is [(byte)HandshakeFrameKind.Refusal, var reason])
         {
             throw new NodeRefusedException((RefusalReason)reason, byThisSide: false);
         }
@@ -146,7 +146,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         return frame[0] == (byte)expected ? frame : throw new InvalidDataException("it does not speak the nodes' protocol");
     }
 
-    private static byte[] Prove(string secret, Kind side, ReadOnlySpan<byte> hello, ReadOnlySpan<byte> challenge)
+    private static byte[] Prove(string secret, HandshakeFrameKind side, ReadOnlySpan<byte> hello, ReadOnlySpan<byte> challenge)
     {
         using var proof = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(secret));
         proof.AppendData([(byte)side, (byte)hello.Length, (byte)(hello.Length >> 8)]);

@@ -33,7 +33,7 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
     public FullSyncWarmUp(string directory)
     {
         _directory = directory;
-        Receive<Begin>(_ => OnBegin());
+        Receive<StartWarmUp>(_ => OnBegin());
     }
 
     /// <inheritdoc/>
@@ -47,7 +47,7 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
     public static Props Props(string directory) => Akka.Actor.Props.Create(() => new FullSyncWarmUp(directory));
 
     /// <inheritdoc/>
-    protected override void PreStart() => Timers.StartSingleTimer(nameof(Begin), Begin.Instance, Delay);
+    protected override void PreStart() => Timers.StartSingleTimer(nameof(StartWarmUp), StartWarmUp.Instance, Delay);
 
     /// <inheritdoc/>
     protected override void PostStop()
@@ -106,8 +106,8 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
         }
     }
 
-    private sealed class Begin
+    private sealed class StartWarmUp
     {
-        public static readonly Begin Instance = new();
+        public static readonly StartWarmUp Instance = new();
     }
 }

@@ -3,7 +3,7 @@ using AkkaKv.Node.ReplicaLinks;
 namespace AkkaKv.Actors.ReplicaLinks;
 
 /// <summary><c>/user/keyspace/replica-ADDRESS</c>: runs the <see cref="ReplicaFeeder"/> of one attached replica.</summary>
-internal sealed class ReplicaActor : LinkActor
+internal sealed class ReplicaActor : ReplicationLinkActor
 {
     private readonly ReplicaFeeder _feeder;
 

@@ -17,9 +17,9 @@ internal sealed class ReplicationActors(IActorContext parent) : IReplicationActo
 
     /// <inheritdoc/>
     public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicaFeeder> createCore) =>
-        new Child(parent, parent.ActorOf(Props.Create(() => new ReplicaActor(createCore)), name));
+        new ReplicaActorMailbox(parent, parent.ActorOf(Props.Create(() => new ReplicaActor(createCore)), name));
 
-    private sealed class Child(IActorContext parent, IActorRef actor) : IReplicaMailbox
+    private sealed class ReplicaActorMailbox(IActorContext parent, IActorRef actor) : IReplicaMailbox
     {
         public void Post(object message) => actor.Tell(message, ActorRefs.NoSender);
 

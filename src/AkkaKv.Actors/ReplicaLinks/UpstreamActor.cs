@@ -3,7 +3,7 @@ using AkkaKv.Node.ReplicaLinks;
 namespace AkkaKv.Actors.ReplicaLinks;
 
 /// <summary><c>/user/keyspace/upstream</c>: runs the <see cref="UpstreamClient"/>, a replica's link to its master.</summary>
-internal sealed class UpstreamActor : LinkActor
+internal sealed class UpstreamActor : ReplicationLinkActor
 {
     private readonly UpstreamClient _client;
 

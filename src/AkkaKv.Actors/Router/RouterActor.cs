@@ -23,7 +23,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     private readonly RouterCore _router;
     private readonly string _masterName;
 
-    /// <summary>Creates a router that opens its port when it receives <see cref="Listen"/>.</summary>
+    /// <summary>Creates a router that opens its port when it receives <see cref="OpenPortsRequest"/>.</summary>
     /// <param name="settings">The router's settings.</param>
     /// <param name="tls">The TLS certificates of the router's port and of its connections to masters.</param>
     /// <param name="hasShards">Whether the keys are sharded over several masters, which the node learns from the cluster.</param>
@@ -35,11 +35,11 @@ public sealed class RouterActor : HandlerActor, IWithTimers
             settings, tls, hasShards, secret, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog(), StatusCollector.Of(Context));
         Receive<MasterChanged>(_router.OnMasterChanged);
         Receive<ClusterView>(_router.OnShards);
-        Receive<HostsCompared>(_router.OnHostsCompared);
+        Receive<HostNameComparison>(_router.OnHostsCompared);
         Receive<HandoverNotice>(_router.OnMasterLeaves);
-        Receive<Ticker>(OnTick);
-        Receive<StartTicker>(wanted => Timers.StartPeriodicTimer(wanted.Ticker, wanted.Ticker, wanted.Ticker.Interval));
-        Receive<Listen>(_ => OnListen());
+        Receive<OnDemandTimer>(OnTick);
+        Receive<StartOnDemandTimer>(wanted => Timers.StartPeriodicTimer(wanted.Ticker, wanted.Ticker, wanted.Ticker.Interval));
+        Receive<OpenPortsRequest>(_ => OnListen());
         Receive<DrainRouter>(_ => OnDrain(Sender));
         Receive<DescribeRouter>(_ => Sender.Tell(_router.Describe()));
     }
@@ -80,7 +80,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
 
     private void OnDrain(IActorRef asker) => _router.Drain(() => asker.Tell(Done.Instance, ActorRefs.NoSender));
 
-    private void OnTick(Ticker ticker)
+    private void OnTick(OnDemandTimer ticker)
     {
         if (!ticker.Tick())
         {

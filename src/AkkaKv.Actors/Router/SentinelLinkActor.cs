@@ -22,10 +22,10 @@ public sealed class SentinelLinkActor : HandlerActor, IWithTimers
     {
         _link = new SentinelLink(sentinel, masterName, tls, Context.GetMachine().Network, Self.AsMailbox(), Context.GetActorLog().AsLog());
         Receive<MasterChanged>(change => Context.Parent.Tell(change));
-        Receive<SentinelReached>(_ => Timers.StartPeriodicTimer(nameof(Poll), new Poll(), SentinelLink.PollInterval));
-        Receive<Poll>(_ => _link.Poll());
+        Receive<SentinelReached>(_ => Timers.StartPeriodicTimer(nameof(PollMasterAddress), new PollMasterAddress(), SentinelLink.PollInterval));
+        Receive<PollMasterAddress>(_ => _link.Poll());
         Receive<SentinelLost>(OnLost);
-        Receive<Reconnect>(_ => _link.Connect());
+        Receive<ReconnectToSentinel>(_ => _link.Connect());
     }
 
     /// <inheritdoc/>
@@ -44,11 +44,11 @@ public sealed class SentinelLinkActor : HandlerActor, IWithTimers
     private void OnLost(SentinelLost lost)
     {
         _link.OnLost(lost);
-        Timers.Cancel(nameof(Poll));
-        Timers.StartSingleTimer(nameof(Reconnect), new Reconnect(), SentinelLink.RetryDelay);
+        Timers.Cancel(nameof(PollMasterAddress));
+        Timers.StartSingleTimer(nameof(ReconnectToSentinel), new ReconnectToSentinel(), SentinelLink.RetryDelay);
     }
 
-    private sealed record Poll;
+    private sealed record PollMasterAddress;
 
-    private sealed record Reconnect;
+    private sealed record ReconnectToSentinel;
 }

@@ -25,10 +25,10 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
         Receive<LeaseMessageForwarded>(_driver.OnLeaseMessage);
         Receive<SentinelInput>(_driver.Step);
         Receive<PeerMessage>(message => _driver.Step(new PeerMessageArrived(message)));
-        Receive<ActorTurnScheduler.Work>(turns.Run);
-        Receive<LinkReply>(reply => _driver.Step(MonitorLinks.Translate(reply)));
-        Receive<LinkEnded>(OnLinkEnded);
-        Receive<ConnectEnded>(ended => Array.ForEach(_links.OnConnectEnded(ended), _driver.Step));
+        Receive<ActorTurnScheduler.ScheduledActorWork>(turns.Run);
+        Receive<MonitorLinkReply>(reply => _driver.Step(MonitorLinks.Translate(reply)));
+        Receive<MonitorLinkClosed>(OnLinkEnded);
+        Receive<MonitorConnectResult>(ended => Array.ForEach(_links.OnConnectEnded(ended), _driver.Step));
         Receive<StatePersisted>(_driver.OnPersisted);
         Receive<StateNotPersisted>(_driver.OnNotPersisted);
         Receive<ExecuteCommand>(_driver.OnCommand);
@@ -60,7 +60,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     protected override void PostStop() => _links.CloseAll();
 
-    private void OnLinkEnded(LinkEnded ended)
+    private void OnLinkEnded(MonitorLinkClosed ended)
     {
         if (_links.OnEnded(ended) is { } lost)
         {

@@ -17,13 +17,13 @@ namespace AkkaKv.Actors.SentinelNode;
 internal sealed class MonitorActors(IActorContext context, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap) : IMonitorHost
 {
     /// <summary>A monitor actor's mailbox, equal to the mailbox that <see cref="Start"/> returned for that actor.</summary>
-    public static IMailbox MailboxOf(IActorRef monitor) => new Child(monitor);
+    public static IMailbox MailboxOf(IActorRef monitor) => new MonitorActorMailbox(monitor);
 
     /// <summary>The actor behind a mailbox that <see cref="Start"/> has returned.</summary>
-    public static IActorRef ActorOf(IMailbox monitor) => ((Child)monitor).Actor;
+    public static IActorRef ActorOf(IMailbox monitor) => ((MonitorActorMailbox)monitor).Actor;
 
     /// <inheritdoc/>
-    public IMailbox Start(string masterName, Func<MasterMonitor> create) => new Child(context.Watch(
+    public IMailbox Start(string masterName, Func<MasterMonitor> create) => new MonitorActorMailbox(context.Watch(
         context.ActorOf(MonitorActor.Props(create, tls, traffic, slotMap).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher), ChildName(masterName))));
 
     /// <inheritdoc/>
@@ -36,7 +36,7 @@ internal sealed class MonitorActors(IActorContext context, TlsContext? tls, Traf
         return context.Child(name).IsNobody() ? name : $"{name}-{context.GetMachine().Random.NextHex(32)}";
     }
 
-    private sealed record Child(IActorRef Actor) : IMailbox
+    private sealed record MonitorActorMailbox(IActorRef Actor) : IMailbox
     {
         public void Post(object message) => Actor.Tell(message, ActorRefs.NoSender);
     }

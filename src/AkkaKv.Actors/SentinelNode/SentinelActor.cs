@@ -40,9 +40,9 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private readonly SentinelPort _port;
     private readonly SentinelViewBuilder _description;
     private readonly SentinelPasswordFiles _passwordFiles;
-    private ForeignNodes _foreign = ForeignNodes.None;
+    private OtherClusterNodes _foreign = OtherClusterNodes.None;
 
-    /// <summary>Creates a sentinel that opens its port and starts monitoring when it receives <see cref="Listen"/>.</summary>
+    /// <summary>Creates a sentinel that opens its port and starts monitoring when it receives <see cref="OpenPortsRequest"/>.</summary>
     /// <exception cref="FormatException">The sentinel's state file is damaged.</exception>
     public SentinelActor(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
     {
@@ -64,9 +64,9 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
 
         _events = new SentinelEvents(machine.Clock, _log);
         var scripts = new SentinelScripts(Self, turns, OnEvent, machine.Clock);
-        var directory = new SentinelDirectory(_profile, _masters, _journal, scripts, _shards, machine);
+        var directory = new SentinelGlobalState(_profile, _masters, _journal, scripts, _shards, machine);
         var statistics = new SentinelStatistics(_profile, directory, scripts, _events, traffic, machine);
-        var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines,
+        var users = new PortAccessControl(SentinelPortTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines,
             machine.Random)
         { RedisVersion = _profile.RedisVersion, Zone = _profile.Zone };
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
@@ -76,7 +76,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
         var reports = new NodeReportRouter(_masters, _peers, _shards, ownNode);
 
-        Receive<ActorTurnScheduler.Work>(turns.Run);
+        Receive<ActorTurnScheduler.ScheduledActorWork>(turns.Run);
         ReceiveFromNodes(reports, new SentinelLeases(_profile, _masters, _shards is not null, machine.Clock));
         ReceiveFromMonitors(reports, scripts);
         ReceiveFromClients();
@@ -119,7 +119,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     protected override void PostRestart(Exception reason)
     {
         base.PostRestart(reason);
-        Self.Tell(Listen.Instance, ActorRefs.NoSender);
+        Self.Tell(OpenPortsRequest.Instance, ActorRefs.NoSender);
     }
 
     /// <inheritdoc/>
@@ -152,7 +152,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         Receive<SlotMapResponse>(recalled => _shards?.Hear(recalled));
         Receive<SlotChangeRequest>(asked => _shards?.Hear(asked));
         Receive<ClusterRecordUpdate>(OnCluster);
-        Receive<Listen>(_ => OnListen());
+        Receive<OpenPortsRequest>(_ => OnListen());
         Receive<DescribeSentinel>(_ => Sender.Tell(
             new SentinelOverview(_clients.Describe([]), [.. _masters.Monitors.Select(MonitorActors.ActorOf)], _events.Latest, _shards?.Slots.View.Map,
                 _description.Describe())));
@@ -161,8 +161,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private void ReceiveFromMonitors(NodeReportRouter reports, SentinelScripts scripts)
     {
         Receive<PersistState>(OnPersist);
-        Receive<TellPeer>(tell => _peers.Tell(tell.PeerId, tell.Message));
-        Receive<TellPeers>(tell => _peers.TellAll(tell.Message));
+        Receive<SendToPeerSentinel>(tell => _peers.Tell(tell.PeerId, tell.Message));
+        Receive<BroadcastToSentinels>(tell => _peers.TellAll(tell.Message));
         Receive<PublishEvent>(OnEvent);
         Receive<WriteLog>(line => _events.Log(line.Level, line.Line));
         Receive<RecordTimeline>(record => _events.Log(record.Timeline));
@@ -206,7 +206,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
 
         _port.Start();
         _shards?.Step(null);
-        Sender.Tell(new Listening(endPoint));
+        Sender.Tell(new PortsOpened(endPoint));
     }
 
     private void OnCluster(ClusterRecordUpdate cluster)

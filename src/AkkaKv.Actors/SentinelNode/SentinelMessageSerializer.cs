@@ -74,7 +74,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
                     writer.Write(epoch.IsEstablished);
                 }
 
-                TrailingField.Write(writer, m.EndedRunId);
+                OptionalTrailingString.Write(writer, m.EndedRunId);
                 break;
             case CandidacyNotice:
                 break;
@@ -113,7 +113,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
                 MasterEpoch = manifest == QuorumHelloManifest
                     ? new MasterEpoch(reader.ReadInt64(), reader.ReadString(), reader.ReadBoolean())
                     : MasterEpoch.None,
-                EndedRunId = TrailingField.Read(reader),
+                EndedRunId = OptionalTrailingString.Read(reader),
             },
             CandidacyManifest => new CandidacyNotice(reader.ReadString(), reader.ReadString()),
             ForgottenManifest => new ReplicaForgotten(reader.ReadString(), reader.ReadString(), ReadAddress(reader)),

@@ -26,7 +26,7 @@ public sealed class SlotMessageSerializer(ExtendedActorSystem system) : Serializ
     public override string Manifest(object o) => o switch
     {
         SlotBallotOpened => OpenedManifest,
-        SlotBallotJoined => JoinedManifest,
+        SlotBallotPromised => JoinedManifest,
         SlotMapProposed => ProposedManifest,
         SlotMapAccepted { PromisesNext: true } => AcceptedWithNextManifest,
         SlotMapAccepted => AcceptedManifest,
@@ -51,7 +51,7 @@ public sealed class SlotMessageSerializer(ExtendedActorSystem system) : Serializ
             case SlotBallotOpened m:
                 Write(writer, m.Ballot);
                 break;
-            case SlotBallotJoined m:
+            case SlotBallotPromised m:
                 Write(writer, m.Ballot);
                 Write(writer, m.AcceptedIn);
                 SlotMapLayout.Write(writer, m.Accepted);
@@ -84,7 +84,7 @@ public sealed class SlotMessageSerializer(ExtendedActorSystem system) : Serializ
         return manifest switch
         {
             OpenedManifest => new SlotBallotOpened(reader.ReadString(), ReadBallot(reader)),
-            JoinedManifest => new SlotBallotJoined(reader.ReadString(), ReadBallot(reader), ReadBallot(reader), SlotMapLayout.Read(reader)),
+            JoinedManifest => new SlotBallotPromised(reader.ReadString(), ReadBallot(reader), ReadBallot(reader), SlotMapLayout.Read(reader)),
             ProposedManifest => new SlotMapProposed(reader.ReadString(), ReadBallot(reader), ReadMap(reader)),
             AcceptedManifest => new SlotMapAccepted(reader.ReadString(), ReadBallot(reader)),
             AcceptedWithNextManifest => new SlotMapAccepted(reader.ReadString(), ReadBallot(reader)) { PromisesNext = true },

@@ -96,7 +96,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
         {
             // The read ahead must end before its file is closed.
             reading.Cancel();
-            await StoreTasks.SettleAsync(next);
+            await ConcurrentStoreCalls.SettleAsync(next);
         }
 
         async Task<ReadOnlyMemory<byte>> ReadPieceAsync(byte[] buffer)

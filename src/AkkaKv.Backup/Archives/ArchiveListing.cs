@@ -56,13 +56,13 @@ internal sealed record ArchiveListing(
     {
         var chains = await pages.ReadChainsAsync(backup.Name, manifest, stop);
         var oldestMs = manifest.Points.Pages.FirstOrDefault()?.Min ?? manifest.Points.Items.FirstOrDefault()?.TimeMs ?? 0;
-        var ranges = (await pages.ReadAllAsync(backup.Index, ListKinds.Periods, manifest.Periods, stop)).ConvertAll(period => new RestorableRange(
+        var ranges = (await pages.ReadAllAsync(backup.Index, ManifestListTypes.Periods, manifest.Periods, stop)).ConvertAll(period => new RestorableRange(
             Math.Max(period.FromMs, oldestMs), period.ToMs, backup.IsContinuous, period.Shards,
             chains.Where(chain => chain.FirstPointMs <= period.ToMs && chain.LastPointMs >= period.FromMs).Sum(chain => chain.CountBytes())));
         var flushes = new List<ChainEvent>();
         foreach (var chain in chains)
         {
-            var events = await pages.ReadAllAsync(ArchiveNames.FolderOf(chain.Id), ListKinds.Events, chain.Events, stop);
+            var events = await pages.ReadAllAsync(ArchiveNames.FolderOf(chain.Id), ManifestListTypes.Events, chain.Events, stop);
             flushes.AddRange(events.Where(item => item.Command is "FLUSHALL" or "FLUSHDB").Select(item => new ChainEvent(chain, item)));
         }
 

@@ -35,14 +35,14 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         // Prefer a single backup taken at exactly the requested time, because it does not depend on the continuous backup's files.
         foreach (var backup in backups.OrderBy(backup => backup.IsContinuous))
         {
-            var last = await backup.ReadAsync(manifest => _pages.FindLastAsync(backup.Index, ListKinds.Points, manifest.Points, timeMs, stop), stop);
+            var last = await backup.ReadAsync(manifest => _pages.FindLastAsync(backup.Index, ManifestListTypes.Points, manifest.Points, timeMs, stop), stop);
             if (last?.TimeMs == timeMs)
             {
                 return (last, last);
             }
 
             var first = await backup.ReadAsync(
-                manifest => _pages.FindFirstAsync(backup.Index, ListKinds.Points, manifest.Points, timeMs, long.MaxValue, stop), stop);
+                manifest => _pages.FindFirstAsync(backup.Index, ManifestListTypes.Points, manifest.Points, timeMs, long.MaxValue, stop), stop);
             before = before is null || last?.TimeMs > before.TimeMs ? last : before;
             after = after is null || first?.TimeMs < after.TimeMs ? first : after;
         }
@@ -56,11 +56,11 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         return (before, after);
     }
 
-    public Task<Chain> FindChainAsync(string chainId, CancellationToken stop) => ReadChainAsync(chainId, stop, async chain =>
+    public Task<BackupChain> FindChainAsync(string chainId, CancellationToken stop) => ReadChainAsync(chainId, stop, async chain =>
     {
         if (!_events.TryGetValue(chainId, out var events) || events.Stored != chain.Events)
         {
-            events = (chain.Events, await _pages.ReadAllAsync(ArchiveNames.FolderOf(chainId), ListKinds.Events, chain.Events, stop));
+            events = (chain.Events, await _pages.ReadAllAsync(ArchiveNames.FolderOf(chainId), ManifestListTypes.Events, chain.Events, stop));
             if (_events.Count >= CachedEventLists)
             {
                 _events.Clear();
@@ -69,7 +69,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
             _events[chainId] = events;
         }
 
-        return new Chain(chain.Id, chain.Shard, chain.BaseOffset, chain.Base.Bytes, chain.End, chain.Replaces,
+        return new BackupChain(chain.Id, chain.Shard, chain.BaseOffset, chain.Base.Bytes, chain.End, chain.Replaces,
             events.All)
         { FirstPointMs = chain.FirstPointMs };
     });
@@ -118,7 +118,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         finally
         {
             reading.Cancel();
-            await StoreTasks.SettleAsync(Task.WhenAll(ahead));
+            await ConcurrentStoreCalls.SettleAsync(Task.WhenAll(ahead));
         }
     }
 
@@ -145,7 +145,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
             : backup.Manifest.NewestPoint() is not { } known || known.TimeMs < timeMs);
 
     private async Task<LogSegment> FindSegmentAsync(StoredChain chain, long offset, CancellationToken stop) =>
-        await _pages.FindFirstAsync(ArchiveNames.FolderOf(chain.Id), ListKinds.Segments, chain.Log, offset, offset, stop)
+        await _pages.FindFirstAsync(ArchiveNames.FolderOf(chain.Id), ManifestListTypes.Segments, chain.Log, offset, offset, stop)
         ?? throw files.Damaged(ArchiveNames.FolderOf(chain.Id), $"its log lacks offset {offset}");
 
     private async Task<T> ReadChainAsync<T>(string chainId, CancellationToken stop, Func<StoredChain, Task<T>> read)

@@ -58,7 +58,7 @@ internal sealed class ArchiveVerifier
             }
             else if (backup.Damage is null)
             {
-                await StoreTasks.SettleAsync(FindLeftoversAsync(backup));
+                await ConcurrentStoreCalls.SettleAsync(FindLeftoversAsync(backup));
             }
         }
 
@@ -68,7 +68,7 @@ internal sealed class ArchiveVerifier
             var known = _problems.Count;
             await TryAsync(() => CheckBaseAsync(chain));
             await CheckLogAsync(new ArchiveReader(_files, [backup]), chain);
-            await _pages.ReadAllAsync(ArchiveNames.FolderOf(chain.Id), ListKinds.Events, chain.Events, _stop);
+            await _pages.ReadAllAsync(ArchiveNames.FolderOf(chain.Id), ManifestListTypes.Events, chain.Events, _stop);
             if (_problems.Count > known)
             {
                 await TryAsync(() => ForgetIfExpiredAsync(backup, chain, known));
@@ -106,7 +106,7 @@ internal sealed class ArchiveVerifier
             var manifest = backup.Manifest;
             var chains = await _pages.ReadChainsAsync(backup.Name, manifest, _stop);
             var points = await CheckPointsAsync(backup, manifest, chains, hasAllChains: _problems.Count == known);
-            await _pages.ReadAllAsync(backup.Index, ListKinds.Periods, manifest.Periods, _stop);
+            await _pages.ReadAllAsync(backup.Index, ManifestListTypes.Periods, manifest.Periods, _stop);
             if (_problems.Count == known || attempt == IndexAttempts || !await backup.HasChangedAsync(manifest, _stop))
             {
                 _points += points;
@@ -122,7 +122,7 @@ internal sealed class ArchiveVerifier
     {
         var byId = chains.DistinctBy(chain => chain.Id).ToDictionary(chain => chain.Id);
         var (count, lastMs, reported) = (0L, -1L, new HashSet<string>());
-        await foreach (var point in _pages.WalkAsync(backup.Index, ListKinds.Points, manifest.Points, _stop))
+        await foreach (var point in _pages.WalkAsync(backup.Index, ManifestListTypes.Points, manifest.Points, _stop))
         {
             if (point.TimeMs <= lastMs)
             {
@@ -177,7 +177,7 @@ internal sealed class ArchiveVerifier
         var (folder, known, offset) = (ArchiveNames.FolderOf(chain.Id), _problems.Count, chain.BaseOffset);
         var commands = new CommandBuffer();
         var ahead = new Queue<(LogSegment Segment, Task<ArraySegment<byte>> Bytes)>();
-        await foreach (var segment in _pages.WalkAsync(folder, ListKinds.Segments, chain.Log, _stop))
+        await foreach (var segment in _pages.WalkAsync(folder, ManifestListTypes.Segments, chain.Log, _stop))
         {
             Require(segment.Offset == offset, $"{folder}/{segment.File.Name}", $"it does not continue the log at offset {offset}");
             offset = segment.End();

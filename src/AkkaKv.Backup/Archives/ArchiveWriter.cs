@@ -20,7 +20,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     private readonly ArchiveOptions _options;
     private readonly PageWriter _pages;
     private readonly BatchCommitter _committer;
-    private readonly LoopSignal _due;
+    private readonly EventLoopSignal _due;
     private readonly CancellationTokenSource _closed = new();
     private readonly Dictionary<string, (long From, long To)> _openLogs;
     private ArchiveBatch _batch = new();
@@ -36,12 +36,12 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         _committer = new BatchCommitter(files, backup, _pages, options, _closed.Token);
         _openLogs = backup.Manifest.Chains.ToDictionary(chain => chain.Id, chain => (chain.BaseOffset, chain.End.Offset));
         _lastAdded = LastStored;
-        (_due, Stored) = (new LoopSignal(files.Loop), new LoopSignal(files.Loop));
+        (_due, Stored) = (new EventLoopSignal(files.Loop), new EventLoopSignal(files.Loop));
         Reader = new ArchiveReader(files, [backup]);
     }
 
     /// <summary>The chains that were not ended, oldest first. Retention keeps each of them until it is ended.</summary>
-    public IReadOnlyList<Chain> Resumable { get; private set; } = [];
+    public IReadOnlyList<BackupChain> Resumable { get; private set; } = [];
 
     public bool IsFull => _failure is null && _batch.Bytes + _storingBytes >= FullBytes;
 
@@ -49,7 +49,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     public RestorePoint? LastStored => _committer.LastStored;
 
     /// <summary>Signalled after each batch is stored, and after a permanent failure.</summary>
-    public LoopSignal Stored { get; }
+    public EventLoopSignal Stored { get; }
 
     /// <summary>A Unix time from which retention must keep everything restorable.</summary>
     public long? KeepFromMs
@@ -71,7 +71,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         var files = new ArchiveFiles(loop, store, retriesForEver: options.IsContinuous);
         var backup = await ManifestCommits.BeginAsync(files, options, stop);
         var writer = new ArchiveWriter(files, backup, options);
-        writer.Resumable = [.. (await StoreTasks.MapAsync(backup.Manifest.Chains, chain => writer.TryResumeAsync(chain, stop))).OfType<Chain>()];
+        writer.Resumable = [.. (await ConcurrentStoreCalls.MapAsync(backup.Manifest.Chains, chain => writer.TryResumeAsync(chain, stop))).OfType<BackupChain>()];
         files.Retries.RepeatsRefusals = options.IsContinuous;
         if (backup.Manifest.Run > 1)
         {
@@ -82,11 +82,11 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         return writer;
     }
 
-    public IBaseWriter BeginBase(string shard, string replicationId, long offset)
+    public IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset)
     {
         _failure?.Throw();
         var id = ArchiveNames.ChainId(_backup.Name, _pages.NextSerial(), _backup.Manifest.Writer);
-        return new BaseWriter(_files, id, Add, discarding => _committer.Clean(() => discarding), _closed.Token);
+        return new BaseSnapshotWriter(_files, id, Add, discarding => _committer.Clean(() => discarding), _closed.Token);
 
         void Add(StoredFile file)
         {
@@ -161,7 +161,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
             await Stored.WaitAsync(stop);
         }
 
-        await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleaningPatienceMs : SingleBackups.AbandonedAfterMs, stop);
+        await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleaningPatienceMs : SingleBackupCleanup.AbandonedAfterMs, stop);
     }
 
     /// <summary>
@@ -175,7 +175,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         _committer.Clean(() => _running);
         if (!_options.IsContinuous && LastStored is null)
         {
-            _committer.Clean(() => SingleBackups.DeleteAsync(_files, _backup.Name, keepsFinished: true, stop));
+            _committer.Clean(() => SingleBackupCleanup.DeleteAsync(_files, _backup.Name, keepsFinished: true, stop));
         }
 
         await _committer.WaitForCleaningAsync(CleaningPatienceMs, CancellationToken.None);
@@ -186,7 +186,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     public void Dispose() => _closed.Cancel();
 
     /// <summary>A log is useless without its base, which a lifecycle rule of the store may have deleted.</summary>
-    private async Task<Chain?> TryResumeAsync(StoredChain chain, CancellationToken stop)
+    private async Task<BackupChain?> TryResumeAsync(StoredChain chain, CancellationToken stop)
     {
         try
         {

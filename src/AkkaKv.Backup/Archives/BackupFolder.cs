@@ -29,7 +29,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
     public static async Task<List<BackupFolder>> LoadAllAsync(ArchiveFiles files, CancellationToken stop)
     {
         var names = (await files.ListAsync("", stop)).Folders.Where(folder => folder == ArchiveNames.Follower || ArchiveNames.StartOf(folder) is not null);
-        return await StoreTasks.MapAsync(names, async folder =>
+        return await ConcurrentStoreCalls.MapAsync(names, async folder =>
         {
             var backup = new BackupFolder(files, folder);
             await backup.LoadAsync(stop);
@@ -46,7 +46,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)
         {
             Damage = e;
-            await StoreTasks.SettleAsync(UseSpareAsync());
+            await ConcurrentStoreCalls.SettleAsync(UseSpareAsync());
         }
 
         async Task UseSpareAsync() => Manifest = await ReadSpareAsync(stop) ?? Manifest;
@@ -97,7 +97,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
     {
         var key = ArchiveNames.KeyOf(chainId);
         var found = manifest.Chains.FirstOrDefault(chain => chain.Id == chainId) ?? await pages.FindFirstAsync(
-            Index, ListKinds.Chains, manifest.EndedChains, key, key, stop);
+            Index, ManifestListTypes.Chains, manifest.EndedChains, key, key, stop);
         return found?.Id == chainId ? found : null;
     }
 
@@ -135,7 +135,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
     /// <summary>Looks for a newer manifest by trying the next sequence numbers, because over a slow link each listing is out of date when it arrives.</summary>
     private async Task<Manifest?> TryReadSuccessorAsync(long sequence, CancellationToken stop) =>
-        (await StoreTasks.MapAsync(Enumerable.Range(1, SuccessorsTried), step => TryReadAsync(ArchiveNames.ManifestPrefix, sequence + step, stop)))
+        (await ConcurrentStoreCalls.MapAsync(Enumerable.Range(1, SuccessorsTried), step => TryReadAsync(ArchiveNames.ManifestPrefix, sequence + step, stop)))
             .LastOrDefault(found => found is not null);
 
     private async Task<Manifest?> TryReadAsync(string prefix, long sequence, CancellationToken stop)
@@ -148,6 +148,6 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
         return await files.Loop.OffloadAsync(() => ManifestJson.Read<Manifest>(
             files.PathOf(file), bytes,
-            manifest => ListKinds.IsValid(manifest) && manifest.Sequence == sequence && manifest.Chains.All(chain => ArchiveNames.BackupOf(chain.Id) == name)));
+            manifest => ManifestListTypes.IsValid(manifest) && manifest.Sequence == sequence && manifest.Chains.All(chain => ArchiveNames.BackupOf(chain.Id) == name)));
     }
 }

@@ -10,7 +10,7 @@ internal interface IArchiveReader
     Task<(RestorePoint? Before, RestorePoint? After)> FindPointsAsync(long timeMs, CancellationToken stop);
 
     /// <summary>Finds the chain (base snapshot and log) that a restore point refers to.</summary>
-    Task<Chain> FindChainAsync(string chainId, CancellationToken stop);
+    Task<BackupChain> FindChainAsync(string chainId, CancellationToken stop);
 
     /// <summary>The name of a chain's base, for messages.</summary>
     string NameOfBase(string chainId);

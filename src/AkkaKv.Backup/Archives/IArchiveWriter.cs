@@ -6,18 +6,18 @@ namespace AkkaKv.Backup.Archives;
 internal interface IArchiveWriter
 {
     /// <summary>The chains left by the previous backup run of the same kind, which the recorder may continue.</summary>
-    IReadOnlyList<Chain> Resumable { get; }
+    IReadOnlyList<BackupChain> Resumable { get; }
 
     /// <summary>Whether too much data is queued for the store. The recorder then adds nothing until this is false again.</summary>
     bool IsFull { get; }
 
     /// <summary>Begins a chain, whose base snapshot holds the data as of the given replication offset.</summary>
-    IBaseWriter BeginBase(string shard, string replicationId, long offset);
+    IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset);
 
     /// <summary>Copies committed, whole commands and transactions that continue a chain's log and end at <paramref name="end"/>.</summary>
     void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<DatabaseEvent> events);
 
-    /// <summary>Sets <see cref="Chain.Replaces"/>, before the first point that names the chain.</summary>
+    /// <summary>Sets <see cref="BackupChain.Replaces"/>, before the first point that names the chain.</summary>
     void MarkReplacement(string chainId, string formerChainId);
 
     /// <summary>Adds a restore point whose bases are complete and whose logs were appended. The point becomes visible once all its data is stored.</summary>
@@ -31,7 +31,7 @@ internal interface IArchiveWriter
 }
 
 /// <summary>Receives the RDB bytes of a base snapshot. Disposing the writer before completion discards the bytes.</summary>
-internal interface IBaseWriter : IDisposable
+internal interface IBaseSnapshotWriter : IDisposable
 {
     string ChainId { get; }
 

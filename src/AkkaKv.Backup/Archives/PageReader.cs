@@ -13,12 +13,12 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
 
     private readonly OrderedDictionary<StoredFile, object> _cache = [];
 
-    public IAsyncEnumerable<T> WalkAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, CancellationToken stop) =>
+    public IAsyncEnumerable<T> WalkAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, CancellationToken stop) =>
         WalkAsync(folder, kind, list, long.MinValue, long.MaxValue, stop);
 
     /// <summary>The items with a key from <paramref name="min"/> to <paramref name="max"/>, in the list's order.</summary>
     public async IAsyncEnumerable<T> WalkAsync<T>(
-        string folder, ListKind<T> kind, PagedList<T> list, long min, long max, [EnumeratorCancellation] CancellationToken stop)
+        string folder, PagedListType<T> kind, PagedList<T> list, long min, long max, [EnumeratorCancellation] CancellationToken stop)
     {
         foreach (var link in list.Pages.Where(link => link.Max >= min && link.Min <= max))
         {
@@ -35,7 +35,7 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
     }
 
     /// <summary>The first item with a key from <paramref name="min"/> to <paramref name="max"/>.</summary>
-    public async Task<T?> FindFirstAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, long min, long max, CancellationToken stop)
+    public async Task<T?> FindFirstAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, long min, long max, CancellationToken stop)
     {
         await foreach (var item in WalkAsync(folder, kind, list, min, max, stop))
         {
@@ -46,17 +46,17 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
     }
 
     /// <summary>Finds the last item of a paged list whose key is at most <paramref name="max"/>.</summary>
-    public async Task<T?> FindLastAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, long max, CancellationToken stop)
+    public async Task<T?> FindLastAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, long max, CancellationToken stop)
         where T : class =>
         list.Items.LastOrDefault(item => kind.Keys(item).Min <= max)
         ?? (list.Pages.LastOrDefault(link => link.Min <= max) is { } last
             ? await FindLastAsync(folder, kind, await ReadAsync(folder, kind, last, stop), max, stop)
             : null);
 
-    public async Task<List<T>> ReadAllAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, CancellationToken stop)
+    public async Task<List<T>> ReadAllAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, CancellationToken stop)
     {
         var items = new List<T>();
-        foreach (var page in await StoreTasks.MapAsync(list.Pages, link => ReadAsync(folder, kind, link, stop)))
+        foreach (var page in await ConcurrentStoreCalls.MapAsync(list.Pages, link => ReadAsync(folder, kind, link, stop)))
         {
             items.AddRange(await ReadAllAsync(folder, kind, page, stop));
         }
@@ -66,19 +66,19 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
     }
 
     public async Task<List<StoredChain>> ReadChainsAsync(string backup, Manifest manifest, CancellationToken stop) =>
-        [.. await ReadAllAsync(ArchiveNames.Index(backup), ListKinds.Chains, manifest.EndedChains, stop), .. manifest.Chains];
+        [.. await ReadAllAsync(ArchiveNames.Index(backup), ManifestListTypes.Chains, manifest.EndedChains, stop), .. manifest.Chains];
 
     /// <summary>Adds the names of all pages of a list, without reading those at the lowest level.</summary>
-    public async Task CollectNamesAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, HashSet<string> names, CancellationToken stop)
+    public async Task CollectNamesAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, HashSet<string> names, CancellationToken stop)
     {
         names.UnionWith(list.Pages.Select(link => link.File.Name));
-        foreach (var page in await StoreTasks.MapAsync(list.Pages.Where(link => link.Level > 0), link => ReadAsync(folder, kind, link, stop)))
+        foreach (var page in await ConcurrentStoreCalls.MapAsync(list.Pages.Where(link => link.Level > 0), link => ReadAsync(folder, kind, link, stop)))
         {
             await CollectNamesAsync(folder, kind, page, names, stop);
         }
     }
 
-    public async Task<PagedList<T>> ReadAsync<T>(string folder, ListKind<T> kind, PageLink link, CancellationToken stop)
+    public async Task<PagedList<T>> ReadAsync<T>(string folder, PagedListType<T> kind, PageLink link, CancellationToken stop)
     {
         if (_cache.TryGetValue(link.File, out var cached) && cached is PagedList<T> known)
         {

@@ -15,9 +15,9 @@ internal sealed class UnusedArchiveFiles
     {
         var (found, pages, index) = (new UnusedArchiveFiles(), new PageReader(files), ArchiveNames.Index(backup));
         var used = new HashSet<string>();
-        await pages.CollectNamesAsync(index, ListKinds.Points, manifest.Points, used, stop);
-        await pages.CollectNamesAsync(index, ListKinds.Periods, manifest.Periods, used, stop);
-        await pages.CollectNamesAsync(index, ListKinds.Chains, manifest.EndedChains, used, stop);
+        await pages.CollectNamesAsync(index, ManifestListTypes.Points, manifest.Points, used, stop);
+        await pages.CollectNamesAsync(index, ManifestListTypes.Periods, manifest.Periods, used, stop);
+        await pages.CollectNamesAsync(index, ManifestListTypes.Chains, manifest.EndedChains, used, stop);
         found.Files.AddRange(Unused(index, (await files.ListAsync(index, stop)).Files));
 
         used = [.. (await pages.ReadChainsAsync(backup, manifest, stop)).Select(chain => Path.GetFileName(ArchiveNames.FolderOf(chain.Id)))];
@@ -28,13 +28,13 @@ internal sealed class UnusedArchiveFiles
         {
             var folder = ArchiveNames.FolderOf(chain.Id);
             used = [];
-            await foreach (var segment in pages.WalkAsync(folder, ListKinds.Segments, chain.Log, stop))
+            await foreach (var segment in pages.WalkAsync(folder, ManifestListTypes.Segments, chain.Log, stop))
             {
                 used.Add(segment.File.Name);
             }
 
-            await pages.CollectNamesAsync(folder, ListKinds.Segments, chain.Log, used, stop);
-            await pages.CollectNamesAsync(folder, ListKinds.Events, chain.Events, used, stop);
+            await pages.CollectNamesAsync(folder, ManifestListTypes.Segments, chain.Log, used, stop);
+            await pages.CollectNamesAsync(folder, ManifestListTypes.Events, chain.Events, used, stop);
             found.Files.AddRange(Unused(folder, (await files.ListAsync(folder, stop)).Files));
         }
 

@@ -7,9 +7,9 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>Reads the source or the target of a copy directly, so that checks do not depend on the work archive or the replay.</summary>
-internal sealed class CopyEndpoint(JobEventLoop loop, ServerAccess access, JobProgress progress)
+internal sealed class CopyEndpoint(JobEventLoop loop, ServerConnectionOptions access, JobProgress progress)
 {
-    public ServerAccess Access => access;
+    public ServerConnectionOptions Access => access;
 
     public ClusterFinder Finder { get; } = new(loop, access);
 
@@ -64,7 +64,7 @@ internal sealed class CopyEndpoint(JobEventLoop loop, ServerAccess access, JobPr
     {
         using var connection = await ConnectAsync(address, stop);
         var offset = (long)(await AskMasterAsync(connection, stop)).Number("master_repl_offset");
-        var link = new ObserverLink(loop, connection) { Preparing = () => Activity++ };
+        var link = new PassiveReplicaLink(loop, connection) { Preparing = () => Activity++ };
         await link.SynchronizeAsync(null, stop);
 
         // A master may let a replica share a snapshot that is already being written.

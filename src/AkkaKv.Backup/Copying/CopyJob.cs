@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Copying;
 /// <summary>
 /// Copies a live cluster: a recorder follows the source into a <see cref="WorkArchive"/>, and a <see cref="CopySession"/> replays its points into the target.
 /// </summary>
-internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess to, CopyOptions options, JobProgress progress)
+internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, ServerConnectionOptions to, CopyOptions options, JobProgress progress)
 {
     /// <summary>How long a stop waits for the current step. Docker kills a process ten seconds after its signal.</summary>
     private const long StopGraceMs = 7_000;
@@ -21,13 +21,13 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
     private long _cutoverAtMs = long.MaxValue;
     private SourcePause? _pause;
 
-    public static Task PromoteAsync(JobEventLoop loop, ServerAccess to, CancellationToken stop) => PromoteAsync(loop, to, acceptsIncomplete: false, stop);
+    public static Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, CancellationToken stop) => PromoteAsync(loop, to, acceptsIncomplete: false, stop);
 
     /// <summary>Releases a standby whose source is lost. A copy that still runs ends with <see cref="BackupFailureKind.InUse"/>.</summary>
-    public static async Task PromoteAsync(JobEventLoop loop, ServerAccess to, bool acceptsIncomplete, CancellationToken stop)
+    public static async Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, bool acceptsIncomplete, CancellationToken stop)
     {
         using var target = await ClusterTarget.OpenAsync(
-            loop, to, new TargetOptions { Job = Standby.Job, Description = "a promotion", PatienceMs = PromotionPatienceMs }, stop);
+            loop, to, new TargetOptions { Job = StandbyTarget.Job, Description = "a promotion", PatienceMs = PromotionPatienceMs }, stop);
         var state = await target.InspectAsync(stop);
         if (state is { Mark: null, Keys: 0 } && !acceptsIncomplete)
         {
@@ -40,7 +40,7 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
         {
             loop.Log.Warning("{0} has no marks of a copy. It was promoted before, has lost its data, or never was a standby.", to.Address);
         }
-        else if (mark is not { Job: Standby.Job, IsComplete: true })
+        else if (mark is not { Job: StandbyTarget.Job, IsComplete: true })
         {
             var problem = $"The target may lack keys: its {mark.Job} from {mark.Description} is in the middle of a load.";
             if (!acceptsIncomplete)
@@ -105,8 +105,8 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
     private async Task<CopyReport> CopyAsync(Action beginGrace, CancellationToken stop, CancellationToken abort)
     {
         var sourceName = await IdentifySourceAsync(stop);
-        using var target = await ClusterTarget.OpenAsync(loop, to, new TargetOptions { Job = Standby.Job, Description = sourceName }, stop);
-        var standby = new Standby(loop, target, sourceName, options, progress);
+        using var target = await ClusterTarget.OpenAsync(loop, to, new TargetOptions { Job = StandbyTarget.Job, Description = sourceName }, stop);
+        var standby = new StandbyTarget(loop, target, sourceName, options, progress);
         var suspendedAt = await standby.AdmitAsync(stop);
         using var directory = await WorkDirectory.LockAsync(loop, options.WorkDirectory);
         try
@@ -123,7 +123,7 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
         }
     }
 
-    private async Task<CopyReport> FollowAsync(WorkDirectory directory, Standby standby, string? suspendedAt, CancellationToken stop, CancellationToken abort)
+    private async Task<CopyReport> FollowAsync(WorkDirectory directory, StandbyTarget standby, string? suspendedAt, CancellationToken stop, CancellationToken abort)
     {
         for (var mayRetryDamage = true; ; suspendedAt = null)
         {

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>The steps of a cutover that need a paused source. After a transient failure the cutover may be tried again.</summary>
-internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby standby, SourcePause pause, JobProgress progress)
+internal sealed class Cutover(JobEventLoop loop, WorkArchive work, StandbyTarget standby, SourcePause pause, JobProgress progress)
 {
     private const long PointWaitMaxMs = 5_000;
 
@@ -60,13 +60,13 @@ internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby stand
     }
 
     /// <summary>Finds the log between two restore points. Without such a log the shard would need a rebuild, which takes too long while the source is paused.</summary>
-    private async Task<LogPath> FindPathAsync(RestorePoint from, ShardPosition to) =>
-        await LogPath.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots)
+    private async Task<LogReplayPlan> FindPathAsync(RestorePoint from, ShardPosition to) =>
+        await LogReplayPlan.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots)
             ? path
             : throw Disturbed("The source's masters or slots have changed");
 
     /// <summary>Throws if the log has a write. Comparing offsets is not enough, because a paused master goes on sending heartbeats.</summary>
-    private async Task RequireIdleAsync(LogPath path)
+    private async Task RequireIdleAsync(LogReplayPlan path)
     {
         const string Written = "The source has taken writes during the pause";
         if (path.Steps.Sum(step => step.To - step.From) > IdleLogBytesMax)

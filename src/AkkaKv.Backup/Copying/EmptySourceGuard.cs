@@ -9,7 +9,7 @@ namespace AkkaKv.Backup.Copying;
 /// Keeps a source that has lost its data from emptying the standby, which may be the last copy. Redis has no cluster id, and a restart begins a new history
 /// with or without files, so the number of keys decides. It need not be zero: clients write again at once.
 /// </summary>
-internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive, Standby standby, CopyEndpoint source, CopyEndpoint target)
+internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive, StandbyTarget standby, CopyEndpoint source, CopyEndpoint target)
 {
     private const int ShrinkFactorMax = 10;
 
@@ -63,7 +63,7 @@ internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive
         var (strangers, ended) = (new List<ShardPosition>(), SlotSet.All);
         foreach (var shard in point.Shards)
         {
-            if (await LogPath.FindAsync(archive, applied, shard, stop) is { } path)
+            if (await LogReplayPlan.FindAsync(archive, applied, shard, stop) is { } path)
             {
                 ended = ended.Except(path.Start.Slots);
             }

@@ -15,7 +15,7 @@ internal sealed class SourcePause(JobEventLoop loop, CopyEndpoint source, Func<l
 
     private readonly List<PausedMaster> _masters = [];
     private readonly CancellationTokenSource _lost = new();
-    private readonly LoopSignal _changed = new(loop);
+    private readonly EventLoopSignal _changed = new(loop);
     private Task _keeping = Task.CompletedTask;
     private Task _call = Task.CompletedTask;
     private Task? _unpausing;

@@ -3,7 +3,7 @@ using AkkaKv.Backup.Archives;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>The part of a chain that has been passed to the archive writer. It survives reconnects and failovers.</summary>
-internal sealed class ChainLog(Chain chain, long startedAt)
+internal sealed class ChainLog(BackupChain chain, long startedAt)
 {
     public string Id => chain.Id;
 

@@ -10,7 +10,7 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
     private const long RetryMaxMs = 300_000;
 
     private readonly CancellationTokenSource _closed = CancellationTokenSource.CreateLinkedTokenSource(stop);
-    private ChainLinkSession? _session;
+    private ChainReplicationSession? _session;
     private long _retryAt = long.MinValue;
     private long _retryMs = RetryMinMs;
     private long _lastPointBeforeMs = run.Options.LastPointMs;
@@ -61,7 +61,7 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
         _lastPointBeforeMs = run.LastPoint?.TimeMs ?? _lastPointBeforeMs;
     }
 
-    public void Adopt(Chain chain)
+    public void Adopt(BackupChain chain)
     {
         var ageMs = Math.Max(0, (run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds() - chain.FirstPointMs) ?? 0);
         Log = new ChainLog(chain, run.Loop.NowMs - ageMs) { ReachedMs = _lastPointBeforeMs };
@@ -102,7 +102,7 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
 
     private async Task ConnectAsync(HostPort master)
     {
-        using (_session = new ChainLinkSession(run, this, master, _closed.Token))
+        using (_session = new ChainReplicationSession(run, this, master, _closed.Token))
         {
             await _session.RunAsync();
         }

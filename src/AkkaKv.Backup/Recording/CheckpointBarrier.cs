@@ -5,7 +5,7 @@ namespace AkkaKv.Backup.Recording;
 /// </summary>
 internal sealed class CheckpointBarrier(JobEventLoop loop, int masters, int lengthMaxMs)
 {
-    private readonly LoopSignal _ended = new(loop);
+    private readonly EventLoopSignal _ended = new(loop);
     private int _unmarked = masters;
 
     public int LengthMaxMs => lengthMaxMs;

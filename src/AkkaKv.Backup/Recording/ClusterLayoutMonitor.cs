@@ -24,7 +24,7 @@ internal sealed class ClusterLayoutMonitor(RecordingRun run, ClusterFinder finde
 
     /// <summary>Finds the cluster's initial layout. Waits through a failover, but fails soon if no server answers at the address.</summary>
     public static async Task<ClusterLayout> FindFirstAsync(
-        JobEventLoop loop, ClusterFinder finder, ServerAccess access, long patienceMs, CancellationToken stop)
+        JobEventLoop loop, ClusterFinder finder, ServerConnectionOptions access, long patienceMs, CancellationToken stop)
     {
         var startedAt = loop.NowMs;
         var hasAnswered = false;
@@ -103,7 +103,7 @@ internal sealed class ClusterLayoutMonitor(RecordingRun run, ClusterFinder finde
 
     private static SlotSet SlotsOf(ClusterLayout layout) => new(layout.Masters.SelectMany(master => master.Slots.Ranges));
 
-    private static async Task<bool> AnswersAsync(JobEventLoop loop, ServerAccess access, CancellationToken stop)
+    private static async Task<bool> AnswersAsync(JobEventLoop loop, ServerConnectionOptions access, CancellationToken stop)
     {
         try
         {

@@ -10,7 +10,7 @@ namespace AkkaKv.Backup.Recording;
 /// restore point if they cover all slots (<see cref="RestorePointQueue"/>).
 /// </remarks>
 internal sealed class Recorder(
-    JobEventLoop loop, ClusterFinder finder, ServerAccess access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)
+    JobEventLoop loop, ClusterFinder finder, ServerConnectionOptions access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)
 {
     /// <summary>How long a single backup waits without progress.</summary>
     public const long PatienceMs = 60_000;

@@ -5,14 +5,14 @@ namespace AkkaKv.Backup.Recording;
 
 /// <summary>The state that the parts of a running recorder share: dependencies, background tasks and current problems.</summary>
 internal sealed class RecordingRun(
-    JobEventLoop loop, ServerAccess access, IArchiveWriter writer, RecorderOptions options, JobProgress progress, bool isContinuous)
+    JobEventLoop loop, ServerConnectionOptions access, IArchiveWriter writer, RecorderOptions options, JobProgress progress, bool isContinuous)
 {
     private readonly List<Task> _tasks = [];
     private readonly HashSet<(string Topic, string Message)> _logged = [];
 
     public JobEventLoop Loop => loop;
 
-    public ServerAccess Access => access;
+    public ServerConnectionOptions Access => access;
 
     public IArchiveWriter Writer => writer;
 
@@ -23,7 +23,7 @@ internal sealed class RecordingRun(
     public bool IsContinuous => isContinuous;
 
     /// <summary>Wakes the recorder when a round or a log has advanced, or a task has ended.</summary>
-    public LoopSignal Changed { get; } = new(loop);
+    public EventLoopSignal Changed { get; } = new(loop);
 
     /// <summary>The latest hold of the masters' replies. Clients wait while it lasts, so long steps must wait for its end.</summary>
     public CheckpointBarrier? Hold { get; set; }

@@ -17,7 +17,7 @@ internal sealed class KeyDependencyFinder(KeySelection selection)
     private readonly Dictionary<byte[], HashSet<byte[]>> _inputsOf = new(ByteKeyComparer.Instance);
 
     public Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop) =>
-        SlicedReader.ReadAsync(name, log, Take, AddIndirectInputs, stop);
+        SlicedParserFeed.ReadAsync(name, log, Take, AddIndirectInputs, stop);
 
     private ValueTask Take(ReadOnlyMemory<byte> slice)
     {

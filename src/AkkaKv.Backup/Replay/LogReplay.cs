@@ -24,7 +24,7 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
 
     public async Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop)
     {
-        await SlicedReader.ReadAsync(name, log, slice => TakeAsync(slice, stop), Complete, stop);
+        await SlicedParserFeed.ReadAsync(name, log, slice => TakeAsync(slice, stop), Complete, stop);
         await ClearTrimmedAsync(stop);
     }
 

@@ -15,7 +15,7 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     /// <summary>The key selection for each shard position that was verified, with the input keys that the verification found.</summary>
     private readonly Dictionary<ShardPosition, KeySelection> _checked = [];
     private readonly HashSet<string> _reportedLosses = [];
-    private LibrarySet? _sentLibraries;
+    private FunctionLibrarySet? _sentLibraries;
     private IndexSet? _sentIndexes;
 
     /// <summary>Only keys that match this glob are written, and no functions or search indexes. The target must limit its clearing in the same way.</summary>
@@ -25,7 +25,7 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     public bool KeepsOtherFunctions { get; init; }
 
     /// <summary>Reads everything that a point needs, and writes nothing. Returns the point's functions and search indexes.</summary>
-    public async Task<(LibrarySet Libraries, IndexSet Indexes)> CheckAsync(RestorePoint point, VerifyingTarget check, CancellationToken stop)
+    public async Task<(FunctionLibrarySet Libraries, IndexSet Indexes)> CheckAsync(RestorePoint point, VerifyingTarget check, CancellationToken stop)
     {
         foreach (var shard in point.Shards)
         {
@@ -98,7 +98,7 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     /// <summary>Follows the log for the slots that were in the same history before, and returns them.</summary>
     private async Task<SlotSet> ContinueAsync(RestorePoint from, ShardPosition to, CancellationToken stop)
     {
-        if (await LogPath.FindAsync(archive, from, to, stop) is not { } path)
+        if (await LogReplayPlan.FindAsync(archive, from, to, stop) is not { } path)
         {
             return SlotSet.None;
         }
@@ -139,10 +139,10 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
         }
     }
 
-    private async Task<bool> TryBuildAsync(ITarget into, Chain chain, ShardPosition shard, KeySelection selection, CancellationToken stop)
+    private async Task<bool> TryBuildAsync(ITarget into, BackupChain chain, ShardPosition shard, KeySelection selection, CancellationToken stop)
     {
         var writer = new KeyWriter(into, selection, new DatabaseMap(chain.Events.Where(it => it.Offset >= chain.BaseOffset && it.Offset < shard.Offset)));
-        using var snapshot = new BaseReplay(loop, writer);
+        using var snapshot = new BaseSnapshotReplay(loop, writer);
         var log = new LogReplay(writer, await snapshot.RunAsync(archive.NameOfBase(chain.Id), archive.ReadBaseAsync(chain.Id, stop), progress, stop), progress);
         if (shard.Offset > chain.BaseOffset)
         {
@@ -175,9 +175,9 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
         return _states[(position.ChainId, position.Offset)];
     }
 
-    private async Task<LibrarySet> FindLibrariesAsync(RestorePoint point, CancellationToken stop)
+    private async Task<FunctionLibrarySet> FindLibrariesAsync(RestorePoint point, CancellationToken stop)
     {
-        var libraries = LibrarySet.Empty;
+        var libraries = FunctionLibrarySet.Empty;
         foreach (var shard in point.Shards)
         {
             libraries = libraries.Union((await FindStateAsync(shard, stop)).Libraries);

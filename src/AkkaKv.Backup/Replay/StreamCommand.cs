@@ -29,7 +29,7 @@ internal static class StreamCommand
     {
         "del" or "unlink" => 1,
         "mset" or "msetnx" or "msetex" => 2,
-        _ => row is { Module: not null, Routing.To: RouteTo.SplitKeys, Keys: [{ Find: KeyRange range }] } ? range.Step : 0,
+        _ => row is { Module: not null, Routing.To: RoutingTarget.SplitKeys, Keys: [{ Find: KeyRange range }] } ? range.Step : 0,
     };
 
     public static bool IsWritten(KeySpec spec) => !spec.Flags.StartsWith("RO", StringComparison.Ordinal);

@@ -6,4 +6,4 @@ namespace AkkaKv.Backup.Replay;
 /// <param name="Database">The selected database.</param>
 /// <param name="Libraries">The shard's functions.</param>
 /// <param name="Indexes">The shard's search indexes.</param>
-internal readonly record struct StreamState(int Database, LibrarySet Libraries, IndexSet Indexes);
+internal readonly record struct StreamState(int Database, FunctionLibrarySet Libraries, IndexSet Indexes);

@@ -17,7 +17,7 @@ internal static class RestoreJob
     private const string TimeLabel = " as of Unix ms ";
 
     public static async Task<RestoreReport> FromArchiveAsync(
-        JobEventLoop loop, IArchiveStore store, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
+        JobEventLoop loop, IArchiveStore store, ServerConnectionOptions access, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {
         var archive = await ArchiveReader.OpenAsync(loop, store, stop);
         var choice = new RestorePointSelector(archive, options.AtMs);
@@ -48,7 +48,7 @@ internal static class RestoreJob
     }
 
     public static async Task<RestoreReport> FromFilesAsync(
-        JobEventLoop loop, IReadOnlyList<string> paths, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
+        JobEventLoop loop, IReadOnlyList<string> paths, ServerConnectionOptions access, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {
         if (paths.Count == 0)
         {
@@ -61,11 +61,11 @@ internal static class RestoreJob
         }
 
         using var cluster = await OpenAsync(loop, access, options, stop);
-        using var source = new FileSource(loop, paths, Limit(cluster, options), options, progress);
+        using var source = new RdbFileSource(loop, paths, Limit(cluster, options), options, progress);
         return await RunAsync(source, cluster, options, progress, stop);
     }
 
-    private static Task<ClusterTarget> OpenAsync(JobEventLoop loop, ServerAccess access, RestoreOptions options, CancellationToken stop) =>
+    private static Task<ClusterTarget> OpenAsync(JobEventLoop loop, ServerConnectionOptions access, RestoreOptions options, CancellationToken stop) =>
         ClusterTarget.OpenAsync(
             loop, access, new TargetOptions
             {
@@ -75,7 +75,7 @@ internal static class RestoreJob
                 PatienceMs = options.PatienceMs,
             }, stop);
 
-    private static ITarget Limit(ClusterTarget cluster, RestoreOptions options) => options.Match is { } glob ? new MatchingTarget(cluster, glob) : cluster;
+    private static ITarget Limit(ClusterTarget cluster, RestoreOptions options) => options.Match is { } glob ? new KeyPatternTarget(cluster, glob) : cluster;
 
     /// <summary>The prefix of the restore mark's description, which tells which keys an interrupted restore had taken over. The glob is quoted in pieces, because a long quote is truncated.</summary>
     private static string ScopeOf(RestoreOptions options) =>
@@ -94,7 +94,7 @@ internal static class RestoreJob
 
         // Clients may have written while the files were checked.
         var state = await AdmitAsync(cluster, options, stop);
-        var users = new UserRestore(options.Match is null ? source.Users : [], state, options.Replaces);
+        var users = new AclUserRestorer(options.Match is null ? source.Users : [], state, options.Replaces);
         var warnings = report.Warnings.ToList();
         if (options.Match is not null && state.Mark is { } mark && !IsRepeated(state, options))
         {

@@ -70,7 +70,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
                 return false;
             }
 
-            continues = continues || await LogPath.FindAsync(archive, before, shard, stop) is not null;
+            continues = continues || await LogReplayPlan.FindAsync(archive, before, shard, stop) is not null;
         }
 
         return continues;
@@ -98,7 +98,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         foreach (var shard in point.Shards)
         {
             var cut = await FindFlushAsync(shard, stop);
-            var formerSlots = (await LogPath.FindAsync(archive, clean, shard, stop))?.Start.Slots ?? await FindSlotsByNameAsync(clean, shard, stop);
+            var formerSlots = (await LogReplayPlan.FindAsync(archive, clean, shard, stop))?.Start.Slots ?? await FindSlotsByNameAsync(clean, shard, stop);
             cuts.Add((cut ?? shard, formerSlots));
             if (cut is not null)
             {
@@ -146,7 +146,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         var ended = earlier.Shards.ToList();
         foreach (var shard in later.Shards)
         {
-            if (await LogPath.FindAsync(archive, earlier, shard, stop) is { } path)
+            if (await LogReplayPlan.FindAsync(archive, earlier, shard, stop) is { } path)
             {
                 ended.Remove(path.Start);
             }
@@ -182,9 +182,9 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     private async Task<ShardPosition?> FindFlushAsync(ShardPosition position, CancellationToken stop, long withinMs = long.MaxValue)
     {
         var chain = await archive.FindChainAsync(position.ChainId, stop);
-        return FindIn(await LogPath.FindFormerAsync(archive, chain, stop)) ?? FindIn(chain);
+        return FindIn(await LogReplayPlan.FindFormerAsync(archive, chain, stop)) ?? FindIn(chain);
 
-        ShardPosition? FindIn(Chain? log) =>
+        ShardPosition? FindIn(BackupChain? log) =>
             log?.Events.FirstOrDefault(it => IsUnwanted(it) && it.TimeMs - atMs <= withinMs && it.Offset < position.Offset) is { } flush
             ? position with { ChainId = log.Id, Offset = flush.Offset }
             : null;

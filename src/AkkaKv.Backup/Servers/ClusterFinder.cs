@@ -7,7 +7,7 @@ namespace AkkaKv.Backup.Servers;
 /// Finds the masters of a cluster from any of its addresses. It remembers the nodes that it discovers and asks all of them at once, so that it depends neither
 /// on the first address nor on the view of a former master. Calls may overlap.
 /// </summary>
-internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
+internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions access)
 {
     /// <summary>How long to wait for other nodes to contradict the cluster layout that one node has reported.</summary>
     private const long GraceMs = 300;
@@ -26,7 +26,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
     /// <summary>Makes one attempt to find the cluster's layout. Throws a transient <see cref="BackupException"/> while there is no master.</summary>
     public async Task<ClusterLayout> FindAsync(CancellationToken stop)
     {
-        var round = new LookupRound(new LoopSignal(loop));
+        var round = new LookupRound(new EventLoopSignal(loop));
         var (deadlineMs, askAgainAtMs) = (long.MaxValue, loop.NowMs + GraceMs);
         while (true)
         {
@@ -273,7 +273,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
         public bool IsSlow { get; set; }
     }
 
-    private sealed record LookupRound(LoopSignal Changed)
+    private sealed record LookupRound(EventLoopSignal Changed)
     {
         public List<KnownNode> Asked { get; } = [];
 

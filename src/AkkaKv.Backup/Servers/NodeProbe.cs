@@ -4,9 +4,9 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Servers;
 
 /// <summary>Asks one server of any kind for its <see cref="NodeView"/>.</summary>
-internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort address)
+internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions access, HostPort address)
 {
-    private ServerAccess? _login;
+    private ServerConnectionOptions? _login;
 
     /// <summary>Whether the address may be a sentinel's, which can have another login than the data nodes, or none.</summary>
     public bool MayBeSentinel { get; init; }
@@ -125,7 +125,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
         HostPort AddressOf(string[] row) => Has(row, "myself") ? view.Address : ReadAddress(row[1].Split('@')[0]);
     }
 
-    private IEnumerable<ServerAccess> ListLogins()
+    private IEnumerable<ServerConnectionOptions> ListLogins()
     {
         yield return _login ?? access;
         yield return access;
@@ -136,9 +136,9 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
 
         var (password,
             read) = access.SentinelPassword.Length > 0 ? (access.SentinelPassword, access.ReadSentinelPasswords) : (access.Password, access.ReadPasswords);
-        yield return new ServerAccess { Address = address, Tls = access.Tls, Password = password, ReadPasswords = read };
-        yield return new ServerAccess { Address = address, Tls = access.Tls, User = access.User, Password = password, ReadPasswords = read };
-        yield return new ServerAccess { Address = address, Tls = access.Tls };
+        yield return new ServerConnectionOptions { Address = address, Tls = access.Tls, Password = password, ReadPasswords = read };
+        yield return new ServerConnectionOptions { Address = address, Tls = access.Tls, User = access.User, Password = password, ReadPasswords = read };
+        yield return new ServerConnectionOptions { Address = address, Tls = access.Tls };
     }
 
     private async Task<NodeView> AskDataNodeAsync(ServerConnection connection, NodeView view, CancellationToken stop)

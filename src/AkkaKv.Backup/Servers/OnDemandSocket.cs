@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Servers;
 internal sealed class OnDemandSocket(JobEventLoop loop, ConnectedSocket socket, TrafficCounters traffic) : TcpConnection(socket, traffic)
 {
     private readonly TrafficCounters _traffic = traffic;
-    private readonly LoopSignal _changed = new(loop);
+    private readonly EventLoopSignal _changed = new(loop);
     private bool _hasStarted;
 
     /// <summary>Whether a receive is running, during which the buffer belongs to the network's thread.</summary>

@@ -25,7 +25,7 @@ internal sealed class ServerConnection : IDisposable
     public ArraySegment<byte> Input => _socket.Input;
 
     /// <summary>Connects to one of the cluster's servers and logs in.</summary>
-    public static async Task<ServerConnection> OpenAsync(JobEventLoop loop, ServerAccess access, HostPort address, CancellationToken stop)
+    public static async Task<ServerConnection> OpenAsync(JobEventLoop loop, ServerConnectionOptions access, HostPort address, CancellationToken stop)
     {
         var connecting = new TaskCompletionSource<ConnectResult>();
         loop.Machine.Network.Connect(

@@ -13,7 +13,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     private const long IdleCheckIntervalMs = 1_000;
 
     private readonly JobEventLoop _loop;
-    private readonly ServerAccess _access;
+    private readonly ServerConnectionOptions _access;
     private readonly TargetOptions _options;
     private readonly TargetMasters _masters;
     private readonly TargetOwnership _claim;
@@ -26,7 +26,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     private Task _sending = Task.CompletedTask;
     private long _nextCheckMs = long.MinValue;
 
-    private ClusterTarget(JobEventLoop loop, ServerAccess access, TargetOptions options)
+    private ClusterTarget(JobEventLoop loop, ServerConnectionOptions access, TargetOptions options)
     {
         (_loop, _access, _options) = (loop, access, options);
         _masters = new TargetMasters(loop, access, options.PatienceMs);
@@ -37,7 +37,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     public bool IsFull => _filling.IsFull;
 
     /// <summary>Connects to the masters, and writes nothing.</summary>
-    public static async Task<ClusterTarget> OpenAsync(JobEventLoop loop, ServerAccess access, TargetOptions options, CancellationToken stop)
+    public static async Task<ClusterTarget> OpenAsync(JobEventLoop loop, ServerConnectionOptions access, TargetOptions options, CancellationToken stop)
     {
         var target = new ClusterTarget(loop, access, options);
         await target._masters.RetryAsync(() => Task.CompletedTask, stop);
@@ -142,7 +142,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         return _sender.TakeLost();
     }
 
-    /// <summary>Sets <see cref="TargetMark.IsComplete"/>. Any data loss on the target resets the flag.</summary>
+    /// <summary>Sets <see cref="UnfinishedJobMarker.IsComplete"/>. Any data loss on the target resets the flag.</summary>
     public async Task SetCompleteAsync(bool isComplete, CancellationToken stop)
     {
         await DrainAsync(stop);
@@ -150,7 +150,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         await _claim.RunEverywhereAsync(_ => new(), stop);
     }
 
-    /// <summary>Sets <see cref="TargetMark.SuspendedAt"/>, unless something was lost since the last commit. Any later write resets it.</summary>
+    /// <summary>Sets <see cref="UnfinishedJobMarker.SuspendedAt"/>, unless something was lost since the last commit. Any later write resets it.</summary>
     public async Task SuspendAsync(string position, CancellationToken stop)
     {
         _claim.Suspension = (position, (await InspectAsync(stop)).Keys);
@@ -239,7 +239,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
             users.UnionWith(names.Items.Select(name => Encoding.Latin1.GetString(name.Bytes)));
             await shard.CheckRoleAsync(stop);
         });
-        var mark = MarkValue.Summarize(marks.Values, _masters.Shards);
+        var mark = JobMarkerValue.Summarize(marks.Values, _masters.Shards);
         _claim.Inherited = mark?.SuspendedAt is not null && mark.Job == _options.Job ? marks : null;
         var facts = _masters.Shards.Select(shard => shard.Facts).ToList();
         string[] needed = ["default", _access.User, .. facts.Select(master => master.MasterUser)];

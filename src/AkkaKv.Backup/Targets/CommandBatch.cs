@@ -20,7 +20,7 @@ internal sealed class CommandBatch
     private const int FramingBytesMax = 32;
     private const int ShownKeyBytesMax = 100;
 
-    private readonly List<Entry> _entries = [];
+    private readonly List<BatchedCommand> _entries = [];
     private readonly List<int> _slots = [];
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
     private readonly RequestBuilder _part = new();
@@ -35,7 +35,7 @@ internal sealed class CommandBatch
 
     private static ReadOnlySpan<byte> SetHeader => "*3\r\n$3\r\nSET\r\n"u8;
 
-    public ref Entry this[int index] => ref CollectionsMarshal.AsSpan(_entries)[index];
+    public ref BatchedCommand this[int index] => ref CollectionsMarshal.AsSpan(_entries)[index];
 
     public ReadOnlySpan<byte> BytesOf(int index) => _bytes.WrittenSpan[this[index].Bytes];
 
@@ -60,7 +60,7 @@ internal sealed class CommandBatch
         RequestWriter.WriteArgument(_bytes, key);
         RequestWriter.WriteArgument(_bytes, value);
         _slots.Add(KeySlot.Of(key));
-        _entries.Add(new Entry(database, start.._bytes.WrittenCount, (_slots.Count - 1).._slots.Count, isPair));
+        _entries.Add(new BatchedCommand(database, start.._bytes.WrittenCount, (_slots.Count - 1).._slots.Count, isPair));
     }
 
     public void Add(int database, params ReadOnlySpan<byte[]> words) => Add(database, new OwnedArguments(words).View);
@@ -236,7 +236,7 @@ internal sealed class CommandBatch
     {
         var start = Reserve(command.TotalLength, command.Count);
         RequestWriter.Write(_bytes, command);
-        _entries.Add(new Entry(database, start.._bytes.WrittenCount, firstSlot.._slots.Count, IsPair: false));
+        _entries.Add(new BatchedCommand(database, start.._bytes.WrittenCount, firstSlot.._slots.Count, IsPair: false));
     }
 
     /// <summary>Grows the buffer once, instead of doubling it for the line end behind a huge value. Returns where the command begins.</summary>
@@ -254,7 +254,7 @@ internal sealed class CommandBatch
     }
 
     /// <summary>One command of a batch. A pair entry holds only a string's key and value, to be sent within an MSET.</summary>
-    public record struct Entry(int Database, Range Bytes, Range Slots, bool IsPair)
+    public record struct BatchedCommand(int Database, Range Bytes, Range Slots, bool IsPair)
     {
         public bool IsApplied { get; set; }
     }

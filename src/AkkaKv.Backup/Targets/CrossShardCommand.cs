@@ -90,7 +90,7 @@ internal sealed class CrossShardCommand
         byte[][] local = [.. _words];
         foreach (var position in _sources)
         {
-            local[position] = Word(string.Create(CultureInfo.InvariantCulture, $"akkakv:temporary:{{{SlotTags.Of(_destinationSlot)}}}:{position}"));
+            local[position] = Word(string.Create(CultureInfo.InvariantCulture, $"akkakv:temporary:{{{SlotHashTags.Of(_destinationSlot)}}}:{position}"));
             if (await ReadAsync(_words[position], onError, stop) is ({ } payload, var expireAtMs))
             {
                 replacement.Add(_database, Word("RESTORE"), local[position], Word(Math.Max(0, expireAtMs)), payload, Word("ABSTTL"));

@@ -43,7 +43,7 @@ internal sealed class ShardTransaction
         return this;
     }
 
-    public async Task RunAsync(TargetShard shard, MarkKeyState mark, string value, bool needsImportMode, CancellationToken stop)
+    public async Task RunAsync(TargetShard shard, JobMarkerKeyState mark, string value, bool needsImportMode, CancellationToken stop)
     {
         With(0, "SET", mark.Key, value);
         RequestWriter.Write(_requests, "EXEC");

@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>The connections to the masters of all slots. After any failure all of them are replaced, so there is only one way to recover.</summary>
-internal sealed class TargetMasters(JobEventLoop loop, ServerAccess access, long? patienceMs) : IDisposable
+internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions access, long? patienceMs) : IDisposable
 {
     private const long RetryDelayMaxMs = 500;
     private const long FirstWarningMs = 2_000;

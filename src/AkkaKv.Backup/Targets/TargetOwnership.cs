@@ -12,9 +12,9 @@ namespace AkkaKv.Backup.Targets;
 /// </remarks>
 internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, TargetOptions options)
 {
-    private readonly MarkValue _identity = new(options.Job, options.Description, loop.Machine.Random.NextHex(16));
-    private readonly List<MarkKeyState> _marks = [];
-    private readonly Dictionary<TargetShard, MarkKeyState> _markOf = [];
+    private readonly JobMarkerValue _identity = new(options.Job, options.Description, loop.Machine.Random.NextHex(16));
+    private readonly List<JobMarkerKeyState> _marks = [];
+    private readonly Dictionary<TargetShard, JobMarkerKeyState> _markOf = [];
 
     /// <summary>The ids of earlier runs whose mark keys this run found at its start, and may replace.</summary>
     private HashSet<string>? _formerRuns;
@@ -107,7 +107,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
             var mark = _marks.Find(mark => masters.OwnerOf(mark.Key) == shard);
             if (mark is null)
             {
-                _marks.Add(mark = new MarkKeyState(MarkValue.KeyOf(options.Job, shard.Slots.Ranges[0].First)));
+                _marks.Add(mark = new JobMarkerKeyState(JobMarkerValue.KeyOf(options.Job, shard.Slots.Ranges[0].First)));
             }
 
             mark.Slots = mark.Slots.Union(shard.Slots);
@@ -141,15 +141,15 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
     private void TakeOver(SortedDictionary<string, string> found)
     {
-        _formerRuns = [.. found.Values.Select(value => MarkValue.Parse(value).Run)];
-        var former = MarkValue.Summarize(found.Values, masters.Shards);
+        _formerRuns = [.. found.Values.Select(value => JobMarkerValue.Parse(value).Run)];
+        var former = JobMarkerValue.Summarize(found.Values, masters.Shards);
         IsComplete = former is { IsComplete: true } && former.Job == options.Job;
         if (Inherited is null)
         {
             return;
         }
 
-        _marks.AddRange(Inherited.Select(pair => new MarkKeyState(pair.Key) { Confirmed = pair.Value, Slots = SlotSet.All }));
+        _marks.AddRange(Inherited.Select(pair => new JobMarkerKeyState(pair.Key) { Confirmed = pair.Value, Slots = SlotSet.All }));
         if (former?.SuspendedAt is null)
         {
             Lose(SlotSet.All, masters.Shards[0], "it has changed since it was inspected");
@@ -158,7 +158,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
     private void RefuseNewerRun(SortedDictionary<string, string> found)
     {
-        if (found.Values.Select(MarkValue.Parse).FirstOrDefault(mark => mark.Run != _identity.Run && _formerRuns?.Contains(mark.Run) != true) is { } newer)
+        if (found.Values.Select(JobMarkerValue.Parse).FirstOrDefault(mark => mark.Run != _identity.Run && _formerRuns?.Contains(mark.Run) != true) is { } newer)
         {
             throw new BackupException(BackupFailureKind.InUse,
                 $"Another {newer.Job} has taken over the target, so this {options.Job} has stopped. The other is: {newer.Description}");
@@ -198,7 +198,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         return hasFailedOver && !facts.HasQuorum && !shard.Slots.Equals(old?.Slots) ? "it has failed over without a quorum while slots moved" : null;
     }
 
-    private void Compare(MarkKeyState mark, string? value)
+    private void Compare(JobMarkerKeyState mark, string? value)
     {
         if (mark.Confirmed is null || value == mark.Confirmed || (value is not null && value == mark.Pending?.Value))
         {
@@ -220,7 +220,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         foreach (var mark in _marks.Where(mark => masters.OwnerOf(mark.Key) == shard).OrderBy(mark => mark == _markOf[shard]))
         {
             var value = found.GetValueOrDefault(mark.Key);
-            if (mark.Confirmed is null && value is not null && MarkValue.Parse(value).Run != _identity.Run)
+            if (mark.Confirmed is null && value is not null && JobMarkerValue.Parse(value).Run != _identity.Run)
             {
                 value = await InterruptAsync(shard, mark.Key, stop);
             }
@@ -239,7 +239,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         return value;
     }
 
-    private async Task RemoveMarksExceptAsync(List<MarkKeyState> kept, CancellationToken stop)
+    private async Task RemoveMarksExceptAsync(List<JobMarkerKeyState> kept, CancellationToken stop)
     {
         while (true)
         {
@@ -254,7 +254,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
             foreach (var (key, value) in surplus)
             {
                 // DELIFEQ makes a late duplicate of the deletion harmless. An earlier run's mark needs DEL, because that run may keep changing the value.
-                await masters.OwnerOf(key).Connection.RequireAsync(MarkValue.Parse(value).Run == _identity.Run ? ["DELIFEQ", key, value] : ["DEL", key], stop);
+                await masters.OwnerOf(key).Connection.RequireAsync(JobMarkerValue.Parse(value).Run == _identity.Run ? ["DELIFEQ", key, value] : ["DEL", key], stop);
             }
         }
     }

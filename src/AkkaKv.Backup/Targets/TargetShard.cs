@@ -23,7 +23,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
 
     public TargetMasterInfo Facts { get; private set; } = facts;
 
-    public static async Task<ServerConnection> ConnectAsync(JobEventLoop loop, ServerAccess access, HostPort address, CancellationToken stop)
+    public static async Task<ServerConnection> ConnectAsync(JobEventLoop loop, ServerConnectionOptions access, HostPort address, CancellationToken stop)
     {
         var connection = await ServerConnection.OpenAsync(loop, access, address, stop);
         try
@@ -42,7 +42,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         }
     }
 
-    public static async Task<TargetShard> OpenAsync(JobEventLoop loop, ServerAccess access, ShardMaster master, CancellationToken stop)
+    public static async Task<TargetShard> OpenAsync(JobEventLoop loop, ServerConnectionOptions access, ShardMaster master, CancellationToken stop)
     {
         var connection = await ConnectAsync(loop, access, master.Address, stop);
         try
@@ -74,10 +74,10 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
     public async Task<IEnumerable<(string Key, string Value)>> FindMarksAsync(CancellationToken stop)
     {
         var keys = (await connection.RequireAsync(["DBSIZE"], stop)).Integer <= KeySlot.Count
-            ? (await connection.RequireAsync(["KEYS", MarkValue.KeyPattern], stop)).Items.Where(key => ImportMarkerKeys.IsKey(key.Bytes))
+            ? (await connection.RequireAsync(["KEYS", JobMarkerValue.KeyPattern], stop)).Items.Where(key => ImportMarkerKeys.IsKey(key.Bytes))
                 .Select(key => key.Text)
             : Enumerable.Range(0, KeySlot.Count).Where(slots.Has)
-                .SelectMany(slot => (string[])[MarkValue.KeyOf("restore", slot), MarkValue.KeyOf("copy", slot)]);
+                .SelectMany(slot => (string[])[JobMarkerValue.KeyOf("restore", slot), JobMarkerValue.KeyOf("copy", slot)]);
         var found = new List<(string, string)>();
         foreach (var some in keys.Chunk(8192))
         {

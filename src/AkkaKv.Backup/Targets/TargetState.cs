@@ -7,11 +7,11 @@ namespace AkkaKv.Backup.Targets;
 /// <param name="Mark">The mark of an unfinished restore or copy; null if there is none.</param>
 /// <param name="Users">The names of the users of any master, in Latin-1.</param>
 /// <param name="ProtectedUsers">Users whose change could lock out this tool or the replicas.</param>
-internal sealed record TargetState(long Keys, int Shards, int Databases, TargetMark? Mark, IReadOnlyList<string> Users, IReadOnlyList<string> ProtectedUsers);
+internal sealed record TargetState(long Keys, int Shards, int Databases, UnfinishedJobMarker? Mark, IReadOnlyList<string> Users, IReadOnlyList<string> ProtectedUsers);
 
 /// <summary>A restore or copy that is running or was interrupted.</summary>
 /// <param name="Job">The kind of job: "restore" or "copy".</param>
 /// <param name="Description">A description of the job's source, for operators.</param>
 /// <param name="SuspendedAt">The position at which the job was suspended, if the target has lost no data since.</param>
 /// <param name="IsComplete">Whether the job has declared every shard fully loaded.</param>
-internal sealed record TargetMark(string Job, string Description, string? SuspendedAt, bool IsComplete = false);
+internal sealed record UnfinishedJobMarker(string Job, string Description, string? SuspendedAt, bool IsComplete = false);

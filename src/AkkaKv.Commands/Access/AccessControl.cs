@@ -16,7 +16,7 @@ internal sealed class AccessControl
     private readonly CommandTable _table;
     private readonly Func<bool>? _beginsWithAllChannels;
     private readonly Action<AclUser>? _defaultChanged;
-    private readonly NeededPermissions _needed = new();
+    private readonly RequiredPermissionFinder _needed = new();
 
     // The ACL users, sorted by the bytes of their names, as Redis lists them.
     private readonly SortedDictionary<string, AclUser> _users = new(StringComparer.Ordinal);
@@ -230,7 +230,7 @@ internal sealed class AccessControl
 
         if (!selector.AllChannels)
         {
-            (int first, int count, bool arePatterns) = NeededPermissions.ChannelsOf(row, request);
+            (int first, int count, bool arePatterns) = RequiredPermissionFinder.ChannelsOf(row, request);
             for (int i = first; i < first + count; i++)
             {
                 if (!IsChannelAllowed(selector, request[i], arePatterns))

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The ACL subcommands, shared by data nodes and by ports with their own command table (<see cref="PortAccess"/>).</summary>
+/// <summary>The ACL subcommands, shared by data nodes and by ports with their own command table (<see cref="PortAccessControl"/>).</summary>
 internal static class AclReplies
 {
     private const long DefaultPasswordBits = 256;

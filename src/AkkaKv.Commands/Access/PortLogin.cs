@@ -2,7 +2,7 @@ using System.Text;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The login state of a connection to a port with <see cref="PortAccess"/>.</summary>
+/// <summary>The login state of a connection to a port with <see cref="PortAccessControl"/>.</summary>
 public sealed class PortLogin
 {
     internal PortLogin(AclUser user, bool isAuthenticated) => (User, IsAuthenticated) = (user, isAuthenticated);

@@ -86,5 +86,5 @@ internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int
     }
 
     /// <inheritdoc/>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{MapVersion}.{Base}.{Table}-{{{SlotTags.Of(Slot)}}}-{Position}");
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{MapVersion}.{Base}.{Table}-{{{SlotHashTags.Of(Slot)}}}-{Position}");
 }

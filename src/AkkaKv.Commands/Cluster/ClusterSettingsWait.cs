@@ -103,7 +103,7 @@ public sealed class ClusterSettingsWait : ISessionHost
         // A node without a cluster view has only its own files, and an operator may read the loaded data.
         return (flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
             || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || (engine.Replication.IsReplica && engine.Replication.IsMasterLinkUp)))
-            || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor" && (session.IsRouted || !ProtectedAction.Local.Allows(session)));
+            || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor" && (session.IsRouted || !ProtectedFeatureAccess.Local.Allows(session)));
     }
 
     void ISessionHost.OutputReady()

@@ -18,8 +18,8 @@ internal sealed class HeldRedirections(CommandEngine engine)
     private long? _unsettledSince;
     private bool _isHolding;
 
-    /// <summary>Whether a request that would get this error waits instead, as <see cref="Sessions.BlockedByMove"/>.</summary>
-    public bool Holds(ReadOnlySpan<byte> error) => _isHolding && SlotCheck.IsRedirection(error);
+    /// <summary>Whether a request that would get this error waits instead, as <see cref="Sessions.BlockedBySlotMove"/>.</summary>
+    public bool Holds(ReadOnlySpan<byte> error) => _isHolding && SlotOwnershipCheck.IsRedirection(error);
 
     /// <summary>Rechecks whether redirections must be held, after a change of role or cluster view and periodically. <see cref="BlockedSessions.ResumeReady"/> then resumes the released requests.</summary>
     public void Update(long nowMs)

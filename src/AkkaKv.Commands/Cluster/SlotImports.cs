@@ -57,8 +57,8 @@ internal sealed class SlotImports(CommandEngine engine)
             session.Import = null;
         }
 
-        ForeignKeys foreign = engine.ForeignKeys;
-        List<int> occupied = [.. ForeignKeyRemovalProofs.SlotsOf(move).Where(slot => foreign.CountOf(slot) > 0)];
+        ForeignSlotKeys foreign = engine.ForeignKeys;
+        List<int> occupied = [.. ForeignSlotRemovalProofs.SlotsOf(move).Where(slot => foreign.CountOf(slot) > 0)];
         if (occupied.Count > 0)
         {
             return engine.Slots.DiscardKeys(occupied) ?? "TRYAGAIN What is left here of these slots is removed first";
@@ -145,6 +145,6 @@ internal sealed class SlotImports(CommandEngine engine)
     private void Discard(SlotImport import)
     {
         End();
-        engine.ForeignKeys.Discard(ForeignKeyRemovalProofs.SlotsOf(import.Move));
+        engine.ForeignKeys.Discard(ForeignSlotRemovalProofs.SlotsOf(import.Move));
     }
 }

@@ -15,7 +15,7 @@ internal sealed class SlotMemory(CommandEngine engine)
     private (long[] Bytes, long AtMs)? _result;
 
     /// <summary>
-    /// The bytes used by each slot. Null means that the request must wait as <see cref="Sessions.BlockedByMove"/> and rerun when they are known.
+    /// The bytes used by each slot. Null means that the request must wait as <see cref="Sessions.BlockedBySlotMove"/> and rerun when they are known.
     /// </summary>
     public long[]? Find(long nowMs, bool mayWait)
     {

@@ -33,7 +33,7 @@ public sealed class SlotMoveStream
         _commands = new KeyCommandWriter(Output);
     }
 
-    private enum KeyOverlap
+    private enum MovingKeyOverlap
     {
         None,
         Whole,
@@ -87,19 +87,19 @@ public sealed class SlotMoveStream
         bool isPartly = false;
         for (int i = 0; i < _batch.Count && !isPartly; i++)
         {
-            isPartly = Follow(_batch[i]) == KeyOverlap.Partly;
+            isPartly = Follow(_batch[i]) == MovingKeyOverlap.Partly;
         }
 
         _database = databaseBefore;
         for (int i = 0; i < _batch.Count; i++)
         {
-            KeyOverlap concern = Follow(_batch[i]);
-            if (concern != KeyOverlap.None && isPartly)
+            MovingKeyOverlap concern = Follow(_batch[i]);
+            if (concern != MovingKeyOverlap.None && isPartly)
             {
                 // The values that are sent already include the last command's effect, so no command of the batch may be applied on top.
                 SendValues(_batch[i]);
             }
-            else if (concern != KeyOverlap.None)
+            else if (concern != MovingKeyOverlap.None)
             {
                 _commands.Select(_database);
                 _commands.Write(_batch[i]);
@@ -114,30 +114,30 @@ public sealed class SlotMoveStream
         }
     }
 
-    private KeyOverlap Follow(in Arguments request)
+    private MovingKeyOverlap Follow(in Arguments request)
     {
         if (Ascii.EqualsIgnoreCase(request[0], "SELECT"u8))
         {
             DecimalNumber.TryParse(request[1], out long number);
             _database = (int)number;
-            return KeyOverlap.None;
+            return MovingKeyOverlap.None;
         }
 
         if (CommandTable.Default.FindForCall(request) is not { } row)
         {
-            return KeyOverlap.None;
+            return MovingKeyOverlap.None;
         }
 
         if (row.Parent?.Name == "function")
         {
             _areFunctionsChanged = true;
-            return KeyOverlap.None;
+            return MovingKeyOverlap.None;
         }
 
         // Index definitions are sent separately, in full. FT.DROPINDEX DD propagates the removal of each key.
         if (row.Module == BuiltInModule.Search)
         {
-            return KeyOverlap.None;
+            return MovingKeyOverlap.None;
         }
 
         _keys.Clear();
@@ -149,7 +149,7 @@ public sealed class SlotMoveStream
             moving += _move.Has(KeySlot.Of(request[position])) ? 1 : 0;
         }
 
-        return moving == 0 ? KeyOverlap.None : moving == _keys.Count ? KeyOverlap.Whole : KeyOverlap.Partly;
+        return moving == 0 ? MovingKeyOverlap.None : moving == _keys.Count ? MovingKeyOverlap.Whole : MovingKeyOverlap.Partly;
     }
 
     private void SendValues(in Arguments request)

@@ -12,7 +12,7 @@ public sealed class SlotOwnership
 
     internal SlotOwnership(CommandEngine engine)
     {
-        (_engine, Redirections, Notices, Imports) = (engine, new HeldRedirections(engine), new SlotNotices(engine.Settings), new SlotImports(engine));
+        (_engine, Redirections, Notices, Imports) = (engine, new HeldRedirections(engine), new SlotMoveNotifier(engine.Settings), new SlotImports(engine));
         (Usage, Memory) = (new SlotUsage(engine), new SlotMemory(engine));
     }
 
@@ -26,7 +26,7 @@ public sealed class SlotOwnership
     internal SlotImports Imports { get; }
 
     /// <summary>Notifies clients of slot moves.</summary>
-    internal SlotNotices Notices { get; }
+    internal SlotMoveNotifier Notices { get; }
 
     /// <summary>The number of local keys in the move's slots.</summary>
     public long CountKeys(SlotMove move) => move.Slots.Sum(range => Enumerable.Range(range.First, range.Count).Sum(_engine.ForeignKeys.CountOf));
@@ -39,7 +39,7 @@ public sealed class SlotOwnership
     {
         List<int> owned = GetMovable();
         double all = owned.Count + owned.Sum(_engine.ForeignKeys.CountOf);
-        return SlotChoice.AtLeast(owned, slot => (1 + _engine.ForeignKeys.CountOf(slot)) / all, fraction);
+        return SlotsToMovePicker.AtLeast(owned, slot => (1 + _engine.ForeignKeys.CountOf(slot)) / all, fraction);
     }
 
     /// <summary>
@@ -67,7 +67,7 @@ public sealed class SlotOwnership
         }
 
         List<int> owned = GetMovable();
-        return SlotChoice.About(owned, weights.OfSlots(owned, survey.Bytes, survey.Commands), fraction);
+        return SlotsToMovePicker.About(owned, weights.OfSlots(owned, survey.Bytes, survey.Commands), fraction);
     }
 
     /// <summary>Stops measuring the load of slots.</summary>
@@ -98,7 +98,7 @@ public sealed class SlotOwnership
         }
 
         // The keys that are being loaded are not in the store yet, and nothing is known of their origin.
-        ForeignKeys foreign = _engine.ForeignKeys;
+        ForeignSlotKeys foreign = _engine.ForeignKeys;
         if (view.Map is { } map && _engine.Server.Loading is null)
         {
             foreign.Proofs.Learn(cluster.ShardName, before.Map, map, slot => foreign.CountOf(slot) == 0);
@@ -177,7 +177,7 @@ public sealed class SlotOwnership
     /// <summary>Schedules the removal of foreign keys. If some may be the only copy, the data files are set aside first. Returns an error, or null.</summary>
     internal string? DiscardKeys(IReadOnlyList<int> slots)
     {
-        ForeignKeys foreign = _engine.ForeignKeys;
+        ForeignSlotKeys foreign = _engine.ForeignKeys;
         long unproven = slots.Where(foreign.Proofs.MayBeOnlyCopy).Sum(foreign.CountOf);
         if (unproven > 0)
         {
@@ -206,7 +206,7 @@ public sealed class SlotOwnership
 
         // The move's source starts over with the next master, and this node gets the imported keys as a replica.
         Imports.End();
-        foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(ForeignKeyRemovalProofs.SlotsOf))
+        foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(ForeignSlotRemovalProofs.SlotsOf))
         {
             _engine.ForeignKeys.Proofs.Revoke(slot);
         }

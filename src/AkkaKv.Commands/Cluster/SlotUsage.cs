@@ -8,11 +8,11 @@ namespace AkkaKv.Commands.Cluster;
 /// <summary>The time and traffic of each slot's commands, for CLUSTER SLOT-STATS. It takes no memory until <c>cluster-slot-stats-enabled</c> is set.</summary>
 internal sealed class SlotUsage(CommandEngine engine)
 {
-    private readonly SlotCheck _slots = new(engine);
-    private Counters[]? _counters;
+    private readonly SlotOwnershipCheck _slots = new(engine);
+    private SlotUsageCounters[]? _counters;
 
     /// <summary>A slot's counters since it came to this shard, or since CONFIG RESETSTAT.</summary>
-    public Counters Of(int slot) => _counters?[slot] ?? default;
+    public SlotUsageCounters Of(int slot) => _counters?[slot] ?? default;
 
     /// <summary>Counts an executed command. Commands in a transaction count individually; a script counts once, for the slot of its declared keys.</summary>
     public void Count(CommandContext context, CommandRow row, in Arguments request, long nanoseconds, long replyBytes)
@@ -28,8 +28,8 @@ internal sealed class SlotUsage(CommandEngine engine)
             return;
         }
 
-        _counters ??= new Counters[KeySlot.Count];
-        ref Counters counters = ref _counters[slot];
+        _counters ??= new SlotUsageCounters[KeySlot.Count];
+        ref SlotUsageCounters counters = ref _counters[slot];
         SlotMetrics metrics = engine.Settings.SlotMetrics;
         if ((metrics & SlotMetrics.Cpu) != 0)
         {
@@ -73,7 +73,7 @@ internal sealed class SlotUsage(CommandEngine engine)
     private static int HeaderLength(int number) => number < 10 ? "$0\r\n".Length : 1 + HeaderLength(number / 10);
 
     /// <summary>The command time and network traffic counters of one slot.</summary>
-    internal struct Counters
+    internal struct SlotUsageCounters
     {
         public long Nanoseconds;
         public long BytesIn;

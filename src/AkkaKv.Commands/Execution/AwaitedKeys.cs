@@ -124,7 +124,7 @@ internal sealed class AwaitedKeys
     {
         foreach (ClientSession session in awaited.Queue)
         {
-            KeyWait wait = ((BlockedOnKeys)session.Blocked!).Wait;
+            BlockingCommandHandler wait = ((BlockedOnKeys)session.Blocked!).Wait;
             if (wait.WakesOnKeyLoss || (entry.Exists && entry.Type == wait.Type))
             {
                 return true;

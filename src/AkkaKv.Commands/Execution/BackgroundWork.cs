@@ -25,14 +25,14 @@ internal sealed class BackgroundWork(CommandEngine engine)
     private const int ShareForLatenessMax = 25;
     private const int ShareMax = 90;
 
-    private static readonly int JobCount = Enum.GetValues<Job>().Length;
+    private static readonly int JobCount = Enum.GetValues<BackgroundJobKind>().Length;
 
     private long _restsUntil;
     private int _firstJob;
     private bool _hasWorkLeft;
     private bool _othersHadTurns;
 
-    private enum Job
+    private enum BackgroundJobKind
     {
         Expire,
         Reclaim,
@@ -45,7 +45,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
     }
 
     /// <summary>The sessions that wait for pending stream entries to become idle.</summary>
-    public ClaimWaits ClaimWaits { get; } = new(engine);
+    public BlockedClaimReaders ClaimWaits { get; } = new(engine);
 
     /// <summary>Records that a client's request is being executed.</summary>
     public void NoteRequest() => _othersHadTurns = true;
@@ -108,9 +108,9 @@ internal sealed class BackgroundWork(CommandEngine engine)
             }
 
             long begun = ended;
-            var job = (Job)((_firstJob + i) % JobCount);
+            var job = (BackgroundJobKind)((_firstJob + i) % JobCount);
             _hasWorkLeft |= Do(job, nowMs, until, ref ended);
-            if (job == Job.Expire)
+            if (job == BackgroundJobKind.Expire)
             {
                 engine.Statistics.ExpiryCycleNanoseconds += ended - begun;
                 engine.ObserveLatency(LatencyMonitor.ExpireCycle, ended - begun, nowMs);
@@ -138,7 +138,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
     }
 
     /// <summary>Runs one job until it is done or time runs out. Returns whether work remains.</summary>
-    private bool Do(Job job, long nowMs, long until, ref long now)
+    private bool Do(BackgroundJobKind job, long nowMs, long until, ref long now)
     {
         while (DoSome(job, nowMs))
         {
@@ -146,7 +146,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
             now = engine.Server.TimestampNanoseconds;
             if (now >= until)
             {
-                engine.Statistics.ExpiryCyclesCutShort += job == Job.Expire ? 1 : 0;
+                engine.Statistics.ExpiryCyclesCutShort += job == BackgroundJobKind.Expire ? 1 : 0;
                 return true;
             }
         }
@@ -156,31 +156,31 @@ internal sealed class BackgroundWork(CommandEngine engine)
     }
 
     /// <summary>Runs one step of a job, some tens of microseconds; false if there was nothing to do.</summary>
-    private bool DoSome(Job job, long nowMs)
+    private bool DoSome(BackgroundJobKind job, long nowMs)
     {
         Store store = engine.Store;
         switch (job)
         {
-            case Job.Expire:
+            case BackgroundJobKind.Expire:
                 bool hasRemovedIds = IdempotencyCommands.ExpireSome(store, nowMs);
                 return engine.Expiry.RemoveSome(nowMs) || hasRemovedIds;
-            case Job.Reclaim when store.ReclaimCount > 0:
+            case BackgroundJobKind.Reclaim when store.ReclaimCount > 0:
                 store.ReclaimSome(ElementsPerRound);
                 return true;
-            case Job.ForgetCachedKeys when engine.Tracking.Exceeds(engine.Settings.TrackingTableMaxKeys):
+            case BackgroundJobKind.ForgetCachedKeys when engine.Tracking.Exceeds(engine.Settings.TrackingTableMaxKeys):
                 engine.Tracking.DropSome(engine.Settings.TrackingTableMaxKeys);
                 return true;
-            case Job.RemoveForeignKeys:
+            case BackgroundJobKind.RemoveForeignKeys:
                 return engine.ForeignKeys.RemoveSome(nowMs);
-            case Job.SurveySlots when engine.Cluster?.Survey is { } survey:
+            case BackgroundJobKind.SurveySlots when engine.Cluster?.Survey is { } survey:
                 return survey.MeasureSome();
-            case Job.MeasureSlots:
+            case BackgroundJobKind.MeasureSlots:
                 return engine.Slots.Memory.MeasureSome(nowMs);
-            case Job.RunQueries:
+            case BackgroundJobKind.RunQueries:
                 // Update the indexes first, so that a query never sees a deleted key's document.
                 engine.Indexes.Updates.Apply(nowMs);
                 return engine.Queries.RunSome(nowMs);
-            case Job.MaintainIndexes:
+            case BackgroundJobKind.MaintainIndexes:
                 return engine.Indexes.Updates.WorkSome(nowMs);
             default:
                 return false;

@@ -69,7 +69,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         {
             engine.AwaitedKeys.Remove(onKeys);
         }
-        else if (blocked is BlockedBySuccessor late)
+        else if (blocked is BlockedOnForwardedRequest late)
         {
             late.Request.GiveUp();
         }
@@ -197,7 +197,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     public void HoldBack(ClientSession session, OwnedArguments request)
     {
         Remove(session);
-        session.Blocked = new BlockedByMove(request) { DeadlineMs = long.MaxValue };
+        session.Blocked = new BlockedBySlotMove(request) { DeadlineMs = long.MaxValue };
         Add(session);
     }
 
@@ -245,7 +245,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         {
             next = node.Next;
             ClientSession session = node.Value;
-            if (session.Blocked is HeldBackRequest or BlockedBySuccessor)
+            if (session.Blocked is HeldBackRequest or BlockedOnForwardedRequest)
             {
                 continue;
             }
@@ -302,7 +302,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         [
             .. _waiting.Where(session => (session.Blocked is BlockedByPause && !isPaused)
                 || (session.Blocked is BlockedByMigration && migrationEnded)
-                || (session.Blocked is BlockedByMove && slotsDecided)),
+                || (session.Blocked is BlockedBySlotMove && slotsDecided)),
         ];
         long begunAt = engine.Server.TimestampNanoseconds;
         foreach (ClientSession session in heldBack)

@@ -27,13 +27,13 @@ internal sealed class CommandGates
 
     private readonly CommandRow _debugRow;
 
-    private readonly SlotCheck _slots;
+    private readonly SlotOwnershipCheck _slots;
 
     public CommandGates(CommandEngine engine)
     {
         _engine = engine;
         _debugRow = engine.Table.Find("debug"u8)!;
-        _slots = new SlotCheck(engine);
+        _slots = new SlotOwnershipCheck(engine);
     }
 
     /// <summary>Runs the checks that precede a command. Returns the error of the first check that fails; empty if all pass.</summary>

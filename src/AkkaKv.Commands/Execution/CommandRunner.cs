@@ -19,7 +19,7 @@ internal sealed class CommandRunner
     private readonly CommandRow _execRow;
     private readonly Propagation _propagation;
     private readonly ServerStatistics _statistics;
-    private readonly CallRecorder _calls;
+    private readonly CommandCallRecorder _calls;
     private readonly IndexUpdates _indexUpdates;
     private readonly CommandContext _context;
     private int _errorsSeen;
@@ -306,7 +306,7 @@ internal sealed class CommandRunner
         _propagation.BeginCommand();
         long started = _beginsAtLastEnd ? _endedAt : _engine.Server.TimestampNanoseconds;
         _beginsAtLastEnd = false;
-        HandlerGuard.Run(_engine, context, row);
+        HandlerFailureGuard.Run(_engine, context, row);
         if (_indexUpdates.HasChanges)
         {
             _indexUpdates.Apply(context.NowMs);
@@ -360,7 +360,7 @@ internal sealed class CommandRunner
             return;
         }
 
-        var cost = new CallCost(nanoseconds, context.IsInScript ? 0 : CallCost.SizeOf(request), Math.Max(0, reply.Output.Length - replied));
+        var cost = new CommandCallCost(nanoseconds, context.IsInScript ? 0 : CommandCallCost.SizeOf(request), Math.Max(0, reply.Output.Length - replied));
         _calls.Ran(session, row, request, cost, failed, context.NowMs);
     }
 

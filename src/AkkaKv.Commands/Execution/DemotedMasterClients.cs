@@ -84,7 +84,7 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
     /// Whether a client needs no CLIENT KILL to learn the role: it connected after the promotion, is already being disconnected, or is redirected by MOVED.
     /// </summary>
     public bool KnowsRole(ClientSession session) => session.IsFromFormerTerm || (engine.Cluster is not null && session.Kind == SessionKind.Normal)
-        || session.Blocked is BlockedBySuccessor || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);
+        || session.Blocked is BlockedOnForwardedRequest || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);
 
     /// <summary>
     /// The time since which a client must have been silent to count as idle. It must be idle at two checks: after a process stall every client seems idle,
@@ -106,7 +106,7 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
     {
         foreach (ClientSession session in engine.Sessions.All)
         {
-            if (session.Kind == SessionKind.Normal && !session.FindsMasterItself && isChosen(session) && session.Blocked is not BlockedBySuccessor)
+            if (session.Kind == SessionKind.Normal && !session.FindsMasterItself && isChosen(session) && session.Blocked is not BlockedOnForwardedRequest)
             {
                 engine.Closing.Close(session, "the server is a master no longer");
             }

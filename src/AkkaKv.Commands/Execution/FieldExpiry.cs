@@ -84,8 +84,8 @@ internal sealed class FieldExpiry(CommandEngine engine)
         propagation.AddRemoval(database.Index, 2 + count);
         propagation.AddArgument("HDEL"u8);
         propagation.AddArgument(name);
-        Removal removal = new(propagation, WantsNames ? [] : null);
-        hash.RemoveExpired(nowMs, count, ref removal, static (ref Removal it, HashField field) =>
+        ExpiredFieldSink removal = new(propagation, WantsNames ? [] : null);
+        hash.RemoveExpired(nowMs, count, ref removal, static (ref ExpiredFieldSink it, HashField field) =>
         {
             Span<byte> scratch = stackalloc byte[Element.ScratchSize];
             ReadOnlySpan<byte> fieldName = field.Name.AsBytes(scratch);
@@ -128,5 +128,5 @@ internal sealed class FieldExpiry(CommandEngine engine)
     }
 
     /// <summary>Where the names of removed fields go: into HDEL, and into a list if field events are published.</summary>
-    private readonly record struct Removal(Propagation Propagation, List<byte[]>? Names);
+    private readonly record struct ExpiredFieldSink(Propagation Propagation, List<byte[]>? Names);
 }

@@ -69,7 +69,7 @@ internal sealed class LazyFree(IServerControl server, Store store)
     {
         Interlocked.Add(ref _pendingObjects, objects);
         Interlocked.Add(ref _pendingBytes, bytes);
-        server.FreeInBackground(new Pending(this, memory, objects, bytes));
+        server.FreeInBackground(new PendingLazyFree(this, memory, objects, bytes));
     }
 
     /// <summary>CONFIG RESETSTAT: resets the count of freed objects, but not of pending ones.</summary>
@@ -89,7 +89,7 @@ internal sealed class LazyFree(IServerControl server, Store store)
         return _reclaimedValues = _unlinkedValues - waiting;
     }
 
-    private sealed class Pending(LazyFree owner, IDisposable memory, long objects, long bytes) : IDisposable
+    private sealed class PendingLazyFree(LazyFree owner, IDisposable memory, long objects, long bytes) : IDisposable
     {
         public void Dispose()
         {

@@ -34,7 +34,7 @@ public sealed class Propagation
     private long _lengthBefore;
     private int _countBefore;
     private int _selected = -1;
-    private Mode _mode;
+    private PropagationMode _mode;
     private bool _grouping;
     private bool _areUnrelated;
     private bool _isAdding;
@@ -49,7 +49,7 @@ public sealed class Propagation
         _replication = replication;
     }
 
-    private enum Mode
+    private enum PropagationMode
     {
         IfChanged,
         Respelled,
@@ -83,7 +83,7 @@ public sealed class Propagation
 
     internal void BeginCommand()
     {
-        _mode = Mode.IfChanged;
+        _mode = PropagationMode.IfChanged;
         _areUnrelated = false;
         _lengthBefore = _pending.Length;
         _countBefore = _pendingCount;
@@ -95,7 +95,7 @@ public sealed class Propagation
         bool hasBegun = _pending.Length > _lengthBefore;
         _pending.Truncate(_lengthBefore);
         _pendingCount = _countBefore;
-        _mode = Mode.Never;
+        _mode = PropagationMode.Never;
 
         // A SELECT may have been dropped with the failed command's output.
         ForgetSelectedDatabase();
@@ -109,14 +109,14 @@ public sealed class Propagation
     internal void SendSeparately() => _areUnrelated = !_grouping;
 
     /// <summary>Does not propagate the running command itself, only commands added with <see cref="Add(int, int)"/>.</summary>
-    internal void Suppress() => _mode = Mode.Never;
+    internal void Suppress() => _mode = PropagationMode.Never;
 
     /// <summary>Makes the running command propagate with argument <paramref name="index"/> rewritten as <paramref name="value"/> in decimal. The "(" of an exclusive bound stays.</summary>
     internal void Respell(int index, double value)
     {
-        if (_mode == Mode.IfChanged)
+        if (_mode == PropagationMode.IfChanged)
         {
-            _mode = Mode.Respelled;
+            _mode = PropagationMode.Respelled;
             _respelled.Clear();
         }
 
@@ -124,10 +124,10 @@ public sealed class Propagation
     }
 
     /// <summary>Propagates the running command even if it changes no key.</summary>
-    internal void Force() => _mode = Mode.Always;
+    internal void Force() => _mode = PropagationMode.Always;
 
     /// <summary>Sends the running command to replicas but not to the AOF, because it changes no data (PUBLISH).</summary>
-    internal void ForceToReplicas() => _mode = Mode.ToReplicas;
+    internal void ForceToReplicas() => _mode = PropagationMode.ToReplicas;
 
     /// <summary>
     /// Starts a group (EXEC, a script) that is propagated atomically at <see cref="EndGroup"/>. Returns false inside another group, whose end then covers this
@@ -196,7 +196,7 @@ public sealed class Propagation
     /// <summary>Propagates a finished command as needed; <paramref name="changed"/> says whether it changed data.</summary>
     internal void EndCommand(CommandRow row, in Arguments request, int database, bool changed)
     {
-        if (_mode != Mode.IfChanged || _pendingCount > 0 || (changed && IsEnabled))
+        if (_mode != PropagationMode.IfChanged || _pendingCount > 0 || (changed && IsEnabled))
         {
             Propagate(row, request, database, changed);
         }
@@ -204,7 +204,7 @@ public sealed class Propagation
 
     private void Propagate(CommandRow row, in Arguments request, int database, bool changed)
     {
-        bool verbatim = IsEnabled && (_mode is Mode.Always or Mode.ToReplicas || (_mode == Mode.IfChanged && changed));
+        bool verbatim = IsEnabled && (_mode is PropagationMode.Always or PropagationMode.ToReplicas || (_mode == PropagationMode.IfChanged && changed));
         ReadOnlySpan<byte> otherName = verbatim && _areRenamed ? NameUnlessCalledByIt(row, request) : default;
         if (verbatim && !_grouping && _pendingCount == 0)
         {
@@ -213,7 +213,7 @@ public sealed class Propagation
                 WriteSelect(_scratch, database);
             }
 
-            if (_mode == Mode.ToReplicas)
+            if (_mode == PropagationMode.ToReplicas)
             {
                 AppendToReplicas(request, otherName);
                 return;
@@ -239,7 +239,7 @@ public sealed class Propagation
             Write(_pending, request, otherName);
             _pendingCount++;
         }
-        else if (_mode == Mode.Respelled && changed)
+        else if (_mode == PropagationMode.Respelled && changed)
         {
             AddRespelled(row, request, database);
         }

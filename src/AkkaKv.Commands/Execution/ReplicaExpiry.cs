@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Execution;
 /// </summary>
 internal sealed class ReplicaExpiry(CommandEngine engine)
 {
-    private readonly Dictionary<(int Database, byte[] Key), long> _expiries = new(KeyComparer.Instance);
+    private readonly Dictionary<(int Database, byte[] Key), long> _expiries = new(DatabaseKeyComparer.Instance);
 
     // Keys by expiry time. Changing an expiry leaves a stale entry here, which is skipped.
     private readonly PriorityQueue<(int Database, byte[] Key), long> _next = new();
@@ -116,9 +116,9 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
         }
     }
 
-    private sealed class KeyComparer : IEqualityComparer<(int Database, byte[] Key)>
+    private sealed class DatabaseKeyComparer : IEqualityComparer<(int Database, byte[] Key)>
     {
-        public static readonly KeyComparer Instance = new();
+        public static readonly DatabaseKeyComparer Instance = new();
 
         public bool Equals((int Database, byte[] Key) x, (int Database, byte[] Key) y) => x.Database == y.Database && x.Key.AsSpan().SequenceEqual(y.Key);
 

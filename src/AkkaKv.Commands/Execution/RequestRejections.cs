@@ -59,7 +59,7 @@ internal sealed class RequestRejections(CommandEngine engine)
             // A rejected EXEC discards its transaction, and replies EXECABORT even if none was open.
             session.Transaction = null;
             engine.WatchedKeys.Unwatch(session);
-            if (engine.Cluster is null ? error.StartsWith("REDIRECT "u8) : SlotCheck.IsRedirection(error))
+            if (engine.Cluster is null ? error.StartsWith("REDIRECT "u8) : SlotOwnershipCheck.IsRedirection(error))
             {
                 session.Reply.Error(error);
             }

@@ -68,7 +68,7 @@ public sealed class HostEvents(CommandEngine engine)
     /// Completes a forwarded request with the new master's <paramref name="reply"/>. Without a reply, the request may still have been executed if it
     /// <paramref name="wasSent"/>.
     /// </summary>
-    public void EndLateRequest(SuccessorRequest late, ReadOnlySpan<byte> reply, bool wasSent, long nowMs)
+    public void EndLateRequest(ForwardedClientRequest late, ReadOnlySpan<byte> reply, bool wasSent, long nowMs)
     {
         engine.SuccessorForwarder.End(late, reply, wasSent);
         engine.Waiting.ResumeReady(nowMs);

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Host;
 
 /// <summary>Whether a master may change data.</summary>
-public enum WriteRight
+public enum MasterWritePermission
 {
     /// <summary>The master may write: it holds a lease or needs none.</summary>
     Granted,
@@ -32,7 +32,7 @@ public interface IReplicationControl
     bool IsFenced => false;
 
     /// <summary>Bytes of the replication buffer that belong to the backlog. Read before every command while <c>maxmemory</c> is set.</summary>
-    long BacklogMemory => Execution.Eviction.CountedMemory.BacklogOf(GetFacts());
+    long BacklogMemory => Execution.Eviction.MaxMemoryAccounting.BacklogOf(GetFacts());
 
     /// <summary>The replication bytes received from masters so far.</summary>
     long InputBytes { get; }
@@ -155,7 +155,7 @@ public sealed record MasterLinkFacts
 /// <param name="Right">Whether the master may write.</param>
 /// <param name="RemainingMs">The milliseconds for which the lease lasts if it is not renewed.</param>
 /// <param name="Sentinels">How many sentinels grant the lease.</param>
-public sealed record LeaseFacts(WriteRight Right, long RemainingMs, int Sentinels);
+public sealed record LeaseFacts(MasterWritePermission Right, long RemainingMs, int Sentinels);
 
 /// <summary>The quorum of a shard, as a data node sees it.</summary>
 /// <param name="MemberState">

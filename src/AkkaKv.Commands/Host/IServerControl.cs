@@ -134,7 +134,7 @@ public interface IServerControl
     /// <summary>
     /// Forwards a request to the new master without blocking. Call <see cref="HostEvents.EndLateRequest"/> when done, never from inside this call.
     /// </summary>
-    void ForwardToSuccessor(Execution.SuccessorRequest late)
+    void ForwardToSuccessor(Execution.ForwardedClientRequest late)
     {
     }
 

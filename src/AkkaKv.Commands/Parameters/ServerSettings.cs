@@ -30,10 +30,10 @@ public sealed class ServerSettings : ISettingValues
     public bool AclAllChannelsByDefault { get; set; }
 
     /// <summary><c>enable-debug-command</c>: which clients may use DEBUG. Fixed when the server starts.</summary>
-    public ProtectedAction DebugCommand { get; set; } = ProtectedAction.Yes;
+    public ProtectedFeatureAccess DebugCommand { get; set; } = ProtectedFeatureAccess.Yes;
 
     /// <summary><c>enable-protected-configs</c>: which clients may change file locations. Fixed when the server starts.</summary>
-    public ProtectedAction ProtectedConfigs { get; set; } = ProtectedAction.No;
+    public ProtectedFeatureAccess ProtectedConfigs { get; set; } = ProtectedFeatureAccess.No;
 
     /// <summary><c>rename-command</c>: the commands by the names that clients call them by. Fixed when the server starts.</summary>
     public CommandTable Commands { get; init; } = CommandTable.Default;

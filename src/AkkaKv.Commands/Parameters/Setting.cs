@@ -45,9 +45,9 @@ public static class Setting
         Row("client-query-buffer-limit", Size(1 << 20), s => s.QueryBufferLimit, (s, v) => s.QueryBufferLimit = v, "akkakv.gateway.query-buffer-limit");
     public static readonly Setting<long> ProtoMaxBulkLength =
         Row("proto-max-bulk-len", Size(1 << 20), s => s.ProtoMaxBulkLength, (s, v) => s.ProtoMaxBulkLength = v, "akkakv.gateway.max-bulk-length");
-    public static readonly Setting<ProtectedAction> DebugCommand =
+    public static readonly Setting<ProtectedFeatureAccess> DebugCommand =
         Row("enable-debug-command", ProtectedActionChoice, s => s.DebugCommand, (s, v) => s.DebugCommand = v, "akkakv.gateway.enable-debug-command", Fixed);
-    public static readonly Setting<ProtectedAction> ProtectedConfigs =
+    public static readonly Setting<ProtectedFeatureAccess> ProtectedConfigs =
         Row("enable-protected-configs", ProtectedActionChoice, s => s.ProtectedConfigs, (s, v) => s.ProtectedConfigs = v,
             "akkakv.gateway.enable-protected-configs", Fixed);
     public static readonly Setting<string> RequirePass = Row(

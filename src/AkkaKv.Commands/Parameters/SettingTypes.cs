@@ -44,8 +44,8 @@ internal static class SettingTypes
 
     public static readonly SettingType<int> PortNumber = Whole(0, 65535) with { Read = (source, path) => source.Port(path, allowZero: true) };
 
-    public static readonly SettingType<ProtectedAction> ProtectedActionChoice = OneOf(
-        ("no", ProtectedAction.No), ("yes", ProtectedAction.Yes), ("local", ProtectedAction.Local));
+    public static readonly SettingType<ProtectedFeatureAccess> ProtectedActionChoice = OneOf(
+        ("no", ProtectedFeatureAccess.No), ("yes", ProtectedFeatureAccess.Yes), ("local", ProtectedFeatureAccess.Local));
 
     public static readonly SettingType<int> Permissions = new(
         (text, ref value) => FilePermissions.Parse(text, out value), FilePermissions.Format, (source, path) =>
@@ -124,12 +124,12 @@ internal static class SettingTypes
 
     /// <summary>A file name without a directory. The arguments are Redis's errors for a path and for an empty name.</summary>
     public static SettingType<string> FileName(string ifPath, string? ifEmpty = null) =>
-        CheckedText(text => (text.Length == 0 ? ifEmpty : null) ?? (FileNames.IsPlain(text) ? null : ifPath)) with
+        CheckedText(text => (text.Length == 0 ? ifEmpty : null) ?? (FileNameValidation.IsPlain(text) ? null : ifPath)) with
         {
             Read = (source, path) =>
             {
                 string name = source.RequiredText(path, "the name of a file");
-                if (name.Length > 0 && !FileNames.IsPlain(name))
+                if (name.Length > 0 && !FileNameValidation.IsPlain(name))
                 {
                     source.Report(path, $"expected the name of a file, without a path, found '{name}'");
                 }

@@ -28,7 +28,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     private bool _isReadOnly;
     private string? _killReason;
     private long _startedNanoseconds;
-    private readonly SlotCheck _slots;
+    private readonly SlotOwnershipCheck _slots;
     private OwnedArguments? _request;
 
     /// <summary>In a cluster: the slot of the keys that the script used last; -1 if it has used none.</summary>
@@ -38,7 +38,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     {
         _engine = engine;
         _runner = runner;
-        _slots = new SlotCheck(engine);
+        _slots = new SlotOwnershipCheck(engine);
         _createdNanoseconds = engine.Server.TimestampNanoseconds;
     }
 

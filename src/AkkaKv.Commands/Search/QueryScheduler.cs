@@ -187,7 +187,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
 
         Arguments request = blocked.Request.View;
         session.Traffic.ReplyBytes += replyBytes;
-        engine.Calls.Ran(session, blocked.Row, request, new CallCost(blocked.Nanoseconds, CallCost.SizeOf(request), replyBytes), failed, nowMs);
+        engine.Calls.Ran(session, blocked.Row, request, new CommandCallCost(blocked.Nanoseconds, CommandCallCost.SizeOf(request), replyBytes), failed, nowMs);
         engine.Unblock(session);
         _hasFinished = true;
     }

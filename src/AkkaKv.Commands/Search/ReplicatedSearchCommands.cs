@@ -30,7 +30,7 @@ public sealed class ReplicatedSearchCommands
         $"The search command {IncompatibleKey.Quote(command[0])} for {IncompatibleKey.Quote(command.Count > 1 ? command[1] : [])} is left out: "
             + $"{reason.ReplaceLineEndings(" ")}";
 
-    internal ExecutionResult Dispatch(Dispatcher dispatcher, ClientSession session, in Arguments request, long nowMs)
+    internal ExecutionResult Dispatch(RequestDispatcher dispatcher, ClientSession session, in Arguments request, long nowMs)
     {
         if (request[0] is [(byte)'_', .. var name] && session.Commands.Find(name) is not null)
         {

@@ -29,10 +29,10 @@ public sealed record BlockedByPause(OwnedArguments Request) : HeldBackRequest(Re
 public sealed record BlockedByMigration(OwnedArguments Request) : HeldBackRequest(Request);
 
 /// <summary>A request that is held until the owner of its keys' slots is decided.</summary>
-public sealed record BlockedByMove(OwnedArguments Request) : HeldBackRequest(Request);
+public sealed record BlockedBySlotMove(OwnedArguments Request) : HeldBackRequest(Request);
 
 /// <summary>The state of a session that waits for the new master's reply to a forwarded request.</summary>
-public sealed record BlockedBySuccessor(Execution.SuccessorRequest Request) : BlockedState
+public sealed record BlockedOnForwardedRequest(Execution.ForwardedClientRequest Request) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;

@@ -13,7 +13,7 @@ internal sealed class HeaviestKeys
     private const int BucketBits = 8;
     private const int CountersPerBucket = 8;
 
-    private readonly Counter[] _counters = new Counter[CountersPerBucket << BucketBits];
+    private readonly KeyWeightCounter[] _counters = new KeyWeightCounter[CountersPerBucket << BucketBits];
 
     /// <summary>Hashes a key with FNV-1a, mixed so that the high bits depend on the last bytes too. There is no seed, so that simulations are reproducible.</summary>
     public static ulong Hash(ReadOnlySpan<byte> key)
@@ -29,9 +29,9 @@ internal sealed class HeaviestKeys
 
     public void Add(ReadOnlySpan<byte> key, ulong hash, long amount)
     {
-        Span<Counter> bucket = _counters.AsSpan((int)(hash >> (64 - BucketBits)) * CountersPerBucket, CountersPerBucket);
-        ref Counter smallest = ref bucket[0];
-        foreach (ref Counter counter in bucket)
+        Span<KeyWeightCounter> bucket = _counters.AsSpan((int)(hash >> (64 - BucketBits)) * CountersPerBucket, CountersPerBucket);
+        ref KeyWeightCounter smallest = ref bucket[0];
+        foreach (ref KeyWeightCounter counter in bucket)
         {
             if (counter.Hash == hash && counter.Sum > 0)
             {
@@ -68,7 +68,7 @@ internal sealed class HeaviestKeys
             .Select(counter => (new ReadOnlyMemory<byte>(counter.Name, 0, counter.NameLength), counter.Sum)),
     ];
 
-    private struct Counter
+    private struct KeyWeightCounter
     {
         public ulong Hash;
         public long Sum;

@@ -90,7 +90,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
 
     public void Stop(long nowMs) => (_stoppedAtMs, _atStop) = (nowMs, engine.Server.GetCounters());
 
-    public void Record(CommandRow row, in Arguments request, in CallCost cost, long nowMs)
+    public void Record(CommandRow row, in Arguments request, in CommandCallCost cost, long nowMs)
     {
         // A transaction's commands are counted instead of EXEC, and a script instead of its commands.
         if (!IsActive(nowMs) || row == engine.ExecRow || cost.RequestBytes == 0 || row.Parent?.Name == "hotkeys")

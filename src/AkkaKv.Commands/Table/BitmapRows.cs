@@ -12,7 +12,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Counts the bits that are set in a string or a range of it.",
             Syntax = "key.key [index{start.int [end_index{end.int [index_unit(byte!BYTE|bit!BIT)^7.0.0]}]}]",
             Complexity = "O(N)",
@@ -21,7 +21,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [new KeySpec { Flags = "RW access update variable_flags", Begin = new KeyStartAtPosition(1), Find = new KeyRange(0, 1, 0) }],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Reads, sets and increments integers of any width at any bit offset.",
             Syntax =
                 "key.key [operation(GET=encoding_offset{encoding offset.int}|write{[OVERFLOW=wrap_sat_fail(wrap!WRAP|sat!SAT|fail!FAIL)] "
@@ -33,7 +33,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Reads integers of any width at any bit offset.",
             Syntax = "key.key [GET=encoding_offset{encoding offset.int}++]",
             Complexity = "O(1)",
@@ -46,7 +46,7 @@ internal static class BitmapRows
                 KeySpec.Range("OW update", 2),
                 KeySpec.Range("RO access", 3, last: -1),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Combines strings bit by bit and stores the result.",
             Syntax = "operation destkey.key key.key1+",
             Complexity = "O(N)",
@@ -55,7 +55,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Finds the first bit that is set or clear.",
             Syntax = "key.key bit.int [index{start.int [end_index{end.int [index_unit(byte!BYTE|bit!BIT)^7.0.0]}]}]",
             Complexity = "O(N)",
@@ -64,7 +64,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns one bit of a string.",
             Syntax = "key.key offset.int",
             Complexity = "O(1)",
@@ -73,7 +73,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets or clears one bit and returns its old value.",
             Syntax = "key.key offset.int value.int",
             Complexity = "O(1)",

@@ -12,7 +12,7 @@ internal static class BloomRows
         {
             Categories = AclCategories.Bloom,
             Keys = [KeySpec.Range("RW access insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds an item to a Bloom filter, which is created if it is missing.",
             Syntax = "key.key item",
             Complexity = "O(k)",
@@ -21,7 +21,7 @@ internal static class BloomRows
         {
             Categories = AclCategories.Bloom,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns how many items were added to a Bloom filter.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -30,7 +30,7 @@ internal static class BloomRows
         {
             Categories = AclCategories.Bloom,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Describes the sub-filters of a Bloom filter.",
             Syntax = "key.key",
             Complexity = "O(N)",
@@ -39,7 +39,7 @@ internal static class BloomRows
         {
             Categories = AclCategories.Bloom,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells whether a Bloom filter may have an item.",
             Syntax = "key.key item",
             Complexity = "O(k)",
@@ -48,7 +48,7 @@ internal static class BloomRows
         {
             Categories = AclCategories.Bloom,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the size and the parameters of a Bloom filter.",
             Syntax = "key.key [figure(capacity!CAPACITY|size!SIZE|filters!FILTERS|items!ITEMS|expansion!EXPANSION)]",
             Complexity = "O(1)",
@@ -57,7 +57,7 @@ internal static class BloomRows
         {
             Categories = AclCategories.Bloom,
             Keys = [KeySpec.Range("RW access insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds items to a Bloom filter, which is created with these parameters if it is missing.",
             Syntax =
                 "key.key [CAPACITY=capacity.int] [ERROR=error.double] [EXPANSION=expansion.int] [nocreate!NOCREATE] [nonscaling!NONSCALING] items!ITEMS item+",
@@ -67,7 +67,7 @@ internal static class BloomRows
         {
             Categories = AclCategories.Bloom,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Restores a part of a Bloom filter that BF.SCANDUMP has returned.",
             Syntax = "key.key iterator.int data",
             Complexity = "O(N)",
@@ -76,7 +76,7 @@ internal static class BloomRows
         {
             Categories = AclCategories.Bloom,
             Keys = [KeySpec.Range("RW access insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds items to a Bloom filter, which is created if it is missing.",
             Syntax = "key.key item+",
             Complexity = "O(k*N)",
@@ -85,7 +85,7 @@ internal static class BloomRows
         {
             Categories = AclCategories.Bloom,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells for each item whether a Bloom filter may have it.",
             Syntax = "key.key item+",
             Complexity = "O(k*N)",
@@ -94,7 +94,7 @@ internal static class BloomRows
         {
             Categories = AclCategories.Bloom,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Creates an empty Bloom filter.",
             Syntax = "key.key error-rate.double capacity.int [EXPANSION=expansion.int] [nonscaling!NONSCALING]",
             Complexity = "O(N)",
@@ -103,7 +103,7 @@ internal static class BloomRows
         {
             Categories = AclCategories.Bloom,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the next part of a Bloom filter.",
             Syntax = "key.key iterator.int",
             Complexity = "O(N)",

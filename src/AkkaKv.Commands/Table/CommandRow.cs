@@ -57,7 +57,7 @@ public sealed class CommandRow
     internal bool IsDataCommand { get; }
 
     /// <summary>For a write command: with which options it is safe to run twice.</summary>
-    internal RepeatRule RepeatRule { get; }
+    internal WriteRepeatRule RepeatRule { get; }
 
     /// <summary>The group under which COMMAND DOCS lists the command.</summary>
     public CommandGroup Group { get; private set; }

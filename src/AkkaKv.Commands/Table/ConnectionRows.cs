@@ -18,21 +18,21 @@ internal static class ConnectionRows
         new("auth", -2, "1.0.0", NoScript | Loading | Stale | Fast | NoAuth | AllowBusy, AuthenticationCommands.Auth)
         {
             Categories = AclCategories.Connection,
-            Routing = Route.Router(RouterAction.Login),
+            Routing = RoutingRules.Router(RouterAction.Login),
             Summary = "Authenticates the connection.",
             Syntax = "[username^6.0.0] password",
             Complexity = "O(N)",
         },
         new("client", -2, "2.4.0", None)
         {
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Inspects and controls connections.",
             Subcommands =
             [
                 new("caching", 3, "6.0.0", NoScript | Loading | Stale, TrackingCommands.Caching)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.Caching),
+                    Routing = RoutingRules.Router(RouterAction.Caching),
                     Summary = "Chooses whether the keys of the next command are tracked.",
                     Syntax = "mode(yes!YES|no!NO)",
                     Complexity = "O(1)",
@@ -40,7 +40,7 @@ internal static class ConnectionRows
                 new("capa", -3, "8.0.0", NoScript | Loading | Stale | AllowBusy, ClientCommands.Capabilities)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.Remember),
+                    Routing = RoutingRules.Router(RouterAction.Remember),
                     Summary = "Announces what the client can handle.",
                     Syntax = "capability+",
                     Complexity = "O(1)",
@@ -48,35 +48,35 @@ internal static class ConnectionRows
                 new("getname", 2, "2.6.9", NoScript | Loading | Stale, ClientCommands.GetName)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Tells the name of this connection.",
                     Complexity = "O(1)",
                 },
                 new("getredir", 2, "6.0.0", NoScript | Loading | Stale, TrackingCommands.GetRedirection)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Tells the connection that tracking messages go to.",
                     Complexity = "O(1)",
                 },
                 new("help", 2, "5.0.0", Loading | Stale, HelpCommand.Run)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
                 new("id", 2, "5.0.0", NoScript | Loading | Stale, ClientCommands.Id)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.Remember),
+                    Routing = RoutingRules.Router(RouterAction.Remember),
                     Summary = "Tells the number of this connection.",
                     Complexity = "O(1)",
                 },
                 new("import-source", 3, "8.1.0", NoScript | Loading | Stale, ClientCommands.ImportSource)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.Remember),
+                    Routing = RoutingRules.Router(RouterAction.Remember),
                     Summary = "Lets this connection see expired keys while the server is in import mode.",
                     Syntax = "enabled(on!ON|off!OFF)",
                     Complexity = "O(1)",
@@ -84,7 +84,7 @@ internal static class ConnectionRows
                 new("info", 2, "6.2.0", NoScript | Loading | Stale, ClientCommands.Info)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Describes this connection.",
                     Tips = "nondeterministic_output",
                     Complexity = "O(1)",
@@ -92,7 +92,7 @@ internal static class ConnectionRows
                 new("kill", -3, "2.4.0", Admin | NoScript | Loading | Stale, ClientKillCommand.Run)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.LiveShards(MergeBy.OneSucceeds),
+                    Routing = RoutingRules.LiveShards(ReplyMergeMode.OneSucceeds),
                     Summary = "Closes connections chosen by address or by filters.",
                     Syntax = "filter(ip:port>2.8.12|new-format([ID=client-id.int^2.8.12]|[TYPE=normal_master_slave_pubsub(normal!NORMAL|master!MASTER^3.2.0|"
                         + "slave!SLAVE|replica!REPLICA^5.0.0|pubsub!PUBSUB)^2.8.12]|[USER=username]|[ADDR=ip:port]|[LADDR=ip:port^6.2.0]|[SKIPME=yes/no]|"
@@ -102,7 +102,7 @@ internal static class ConnectionRows
                 new("list", -2, "2.4.0", Admin | NoScript | Loading | Stale, ClientCommands.List)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.LiveShards(MergeBy.Clients),
+                    Routing = RoutingRules.LiveShards(ReplyMergeMode.Clients),
                     Summary = "Describes the open connections.",
                     Tips = "nondeterministic_output",
                     Syntax =
@@ -113,7 +113,7 @@ internal static class ConnectionRows
                 new("maint_notifications", -3, "7.4.0", NoScript | Loading | Stale, MaintNotificationsCommand.Run)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.Remember),
+                    Routing = RoutingRules.Router(RouterAction.Remember),
                     Summary = "Tells this connection when slots move or the master changes.",
                     Syntax = "enabled(on!ON|off!OFF) [MOVING-ENDPOINT-TYPE=type]",
                     Complexity = "O(1)",
@@ -121,7 +121,7 @@ internal static class ConnectionRows
                 new("no-evict", 3, "7.0.0", Admin | NoScript | Loading | Stale, ClientCommands.NoEvict)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.Remember),
+                    Routing = RoutingRules.Router(RouterAction.Remember),
                     Summary = "Protects this connection from eviction for memory.",
                     Syntax = "enabled(on!ON|off!OFF)",
                     Complexity = "O(1)",
@@ -129,7 +129,7 @@ internal static class ConnectionRows
                 new("no-touch", 3, "7.2.0", NoScript | Loading | Stale, ClientCommands.NoTouch)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.Remember),
+                    Routing = RoutingRules.Router(RouterAction.Remember),
                     Summary = "Lets commands of this connection leave the access times of keys alone.",
                     Syntax = "enabled(on!ON|off!OFF)",
                     Complexity = "O(1)",
@@ -137,7 +137,7 @@ internal static class ConnectionRows
                 new("pause", -3, "2.9.50", Admin | NoScript | Loading | Stale, ClientPauseCommands.Pause)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.ChangeAll,
+                    Routing = RoutingRules.ChangeAll,
                     Summary = "Holds commands back for some time.",
                     Syntax = "timeout.int [mode(write!WRITE|all!ALL)^6.2.0]",
                     Complexity = "O(1)",
@@ -145,7 +145,7 @@ internal static class ConnectionRows
                 new("reply", 3, "3.2.0", NoScript | Loading | Stale, ClientCommands.Reply)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.ReplyMode),
+                    Routing = RoutingRules.Router(RouterAction.ReplyMode),
                     Summary = "Chooses whether this connection gets replies.",
                     Syntax = "on_off_skip(on!ON|off!OFF|skip!SKIP)",
                     Complexity = "O(1)",
@@ -154,7 +154,7 @@ internal static class ConnectionRows
                     RoutedClientCommand.Run)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.Internal),
+                    Routing = RoutingRules.Router(RouterAction.Internal),
                     Summary = "Introduces the client of an AkkaKv router, which is served by masters only.",
                     Syntax = "client-id.int",
                     Complexity = "O(1)",
@@ -162,7 +162,7 @@ internal static class ConnectionRows
                 new("setinfo", 4, "7.2.0", NoScript | Loading | Stale, ClientCommands.SetInfo)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.Remember),
+                    Routing = RoutingRules.Router(RouterAction.Remember),
                     Summary = "Records the name or version of the client library.",
                     Syntax = "attr(LIB-NAME=libname|LIB-VER=libver)",
                     Complexity = "O(1)",
@@ -170,7 +170,7 @@ internal static class ConnectionRows
                 new("setname", 3, "2.6.9", NoScript | Loading | Stale, ClientCommands.SetName)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.Remember),
+                    Routing = RoutingRules.Router(RouterAction.Remember),
                     Summary = "Names this connection.",
                     Syntax = "connection-name",
                     Complexity = "O(1)",
@@ -178,7 +178,7 @@ internal static class ConnectionRows
                 new("tracking", -3, "6.0.0", NoScript | Loading | Stale, TrackingCommands.Tracking)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.Router(RouterAction.Remember),
+                    Routing = RoutingRules.Router(RouterAction.Remember),
                     Summary = "Switches invalidation messages for cached keys on or off.",
                     Syntax = "status(on!ON|off!OFF) [REDIRECT=client-id.int] [PREFIX=prefix++] [bcast!BCAST] [optin!OPTIN] [optout!OPTOUT] [noloop!NOLOOP]",
                     Complexity = "O(1)",
@@ -186,14 +186,14 @@ internal static class ConnectionRows
                 new("trackinginfo", 2, "6.2.0", NoScript | Loading | Stale, TrackingCommands.TrackingInfo)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Describes the tracking of this connection.",
                     Complexity = "O(1)",
                 },
                 new("unblock", -3, "5.0.0", Admin | NoScript | Loading | Stale, ClientPauseCommands.Unblock)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.LiveShards(MergeBy.OneSucceeds),
+                    Routing = RoutingRules.LiveShards(ReplyMergeMode.OneSucceeds),
                     Summary = "Ends the waiting of a blocked connection.",
                     Syntax = "client-id.int [timeout_error(timeout!TIMEOUT|error!ERROR)]",
                     Complexity = "O(log N)",
@@ -201,7 +201,7 @@ internal static class ConnectionRows
                 new("unpause", 2, "6.2.0", Admin | NoScript | Loading | Stale, ClientPauseCommands.Unpause)
                 {
                     Categories = AclCategories.Connection,
-                    Routing = Route.ChangeAll,
+                    Routing = RoutingRules.ChangeAll,
                     Summary = "Lets commands that were held back go on.",
                     Complexity = "O(N)",
                 },
@@ -210,7 +210,7 @@ internal static class ConnectionRows
         new("echo", 2, "1.0.0", Loading | Stale | Fast, ConnectionCommands.Echo)
         {
             Categories = AclCategories.Connection,
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Returns its argument.",
             Syntax = "message",
             Complexity = "O(1)",
@@ -218,7 +218,7 @@ internal static class ConnectionRows
         new("hello", -1, "6.0.0", NoScript | Loading | Stale | Fast | NoAuth | AllowBusy, AuthenticationCommands.Hello)
         {
             Categories = AclCategories.Connection,
-            Routing = Route.Router(RouterAction.Login),
+            Routing = RoutingRules.Router(RouterAction.Login),
             Summary = "Chooses the protocol version, optionally authenticating and naming the connection.",
             Syntax = "[arguments{protover.int [AUTH=username_password{username password}] [SETNAME=clientname]}]",
             Complexity = "O(1)",
@@ -226,7 +226,7 @@ internal static class ConnectionRows
         new("ping", -1, "1.0.0", Fast | SubscribedContext, ConnectionCommands.Ping)
         {
             Categories = AclCategories.Connection,
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Answers, so that a connection can be checked.",
             Tips = "request_policy:all_shards response_policy:all_succeeded",
             Syntax = "[message]",
@@ -235,21 +235,21 @@ internal static class ConnectionRows
         new("quit", -1, "1.0.0", NoScript | Loading | Stale | Fast | NoAuth | AllowBusy | NeverQueued | SubscribedContext, ConnectionCommands.Quit)
         {
             Categories = AclCategories.Connection,
-            Routing = Route.Router(RouterAction.Quit),
+            Routing = RoutingRules.Router(RouterAction.Quit),
             Summary = "Closes the connection.",
             Complexity = "O(1)",
         },
         new("reset", 1, "6.2.0", NoScript | Loading | Stale | Fast | NoAuth | AllowBusy | NeverQueued | SubscribedContext, ConnectionCommands.Reset)
         {
             Categories = AclCategories.Connection,
-            Routing = Route.Router(RouterAction.Reset),
+            Routing = RoutingRules.Router(RouterAction.Reset),
             Summary = "Puts the connection back into its first state.",
             Complexity = "O(1)",
         },
         new("select", 2, "1.0.0", Loading | Stale | Fast, ConnectionCommands.Select)
         {
             Categories = AclCategories.Connection,
-            Routing = Route.Router(RouterAction.Remember),
+            Routing = RoutingRules.Router(RouterAction.Remember),
             Summary = "Chooses the database of this connection.",
             Syntax = "index.int",
             Complexity = "O(1)",

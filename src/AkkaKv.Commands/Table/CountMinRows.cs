@@ -12,7 +12,7 @@ internal static class CountMinRows
         {
             Categories = AclCategories.Cms,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Increases the counts of items in a count-min sketch.",
             Syntax = "key.key items{item increment.int}+",
             Complexity = "O(N)",
@@ -21,7 +21,7 @@ internal static class CountMinRows
         {
             Categories = AclCategories.Cms,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the width, depth and total count of a count-min sketch.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -30,7 +30,7 @@ internal static class CountMinRows
         {
             Categories = AclCategories.Cms,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Creates a count-min sketch of a width and a depth.",
             Syntax = "key.key width.int depth.int",
             Complexity = "O(1)",
@@ -39,7 +39,7 @@ internal static class CountMinRows
         {
             Categories = AclCategories.Cms,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Creates a count-min sketch for an error and the probability of exceeding it.",
             Syntax = "key.key error.double probability.double",
             Complexity = "O(1)",
@@ -48,7 +48,7 @@ internal static class CountMinRows
         {
             Categories = AclCategories.Cms,
             Keys = [KeySpec.Range("RW access update", 1), KeySpec.Counted("RO access", 2, numberIndex: 0, firstKey: 1, step: 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Stores the weighted sum of count-min sketches.",
             Syntax = "destination.key numkeys.int source.key1+ [WEIGHTS=weight.int+]",
             Complexity = "O(N)",
@@ -57,7 +57,7 @@ internal static class CountMinRows
         {
             Categories = AclCategories.Cms,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Estimates the counts of items in a count-min sketch.",
             Syntax = "key.key item+",
             Complexity = "O(N)",

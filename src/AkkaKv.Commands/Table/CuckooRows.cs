@@ -12,7 +12,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RW access insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds an item to a cuckoo filter, which is created if it is missing.",
             Syntax = "key.key item",
             Complexity = "O(k+i)",
@@ -21,7 +21,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RW access insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds an item to a cuckoo filter unless it seems to be there.",
             Syntax = "key.key item",
             Complexity = "O(k+i)",
@@ -32,7 +32,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Moves the items of a cuckoo filter to its older sub-filters.",
             Syntax = "key.key",
             Complexity = "O(k*N)",
@@ -41,7 +41,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Estimates how often a cuckoo filter has an item.",
             Syntax = "key.key item",
             Complexity = "O(k)",
@@ -50,7 +50,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Describes a cuckoo filter in one line.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -59,7 +59,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RW access delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes an item from a cuckoo filter once.",
             Syntax = "key.key item",
             Complexity = "O(k)",
@@ -68,7 +68,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells whether a cuckoo filter may have an item.",
             Syntax = "key.key item",
             Complexity = "O(k)",
@@ -77,7 +77,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the size and the parameters of a cuckoo filter.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -86,7 +86,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RW access insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds items to a cuckoo filter, which is created if it is missing.",
             Syntax = "key.key [CAPACITY=capacity.int] [nocreate!NOCREATE] items!ITEMS item+",
             Complexity = "O(N*(k+i))",
@@ -95,7 +95,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RW access insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds the items to a cuckoo filter that do not seem to be there.",
             Syntax = "key.key [CAPACITY=capacity.int] [nocreate!NOCREATE] items!ITEMS item+",
             Complexity = "O(N*(k+i))",
@@ -104,7 +104,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Restores a part of a cuckoo filter that CF.SCANDUMP has returned.",
             Syntax = "key.key iterator.int data",
             Complexity = "O(N)",
@@ -113,16 +113,16 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells for each item whether a cuckoo filter may have it.",
             Syntax = "key.key item+",
             Complexity = "O(k*N)",
         },
-        new("cf.reserve", -3, "1.0.0", Write | DenyOom, CuckooCreation.Reserve)
+        new("cf.reserve", -3, "1.0.0", Write | DenyOom, CuckooFilterCreation.Reserve)
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Creates an empty cuckoo filter.",
             Syntax = "key.key capacity.int [BUCKETSIZE=bucketsize.int] [MAXITERATIONS=maxiterations.int] [EXPANSION=expansion.int]",
             Complexity = "O(N)",
@@ -131,7 +131,7 @@ internal static class CuckooRows
         {
             Categories = AclCategories.Cuckoo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the next part of a cuckoo filter.",
             Syntax = "key.key iterator.int",
             Complexity = "O(N)",

@@ -19,7 +19,7 @@ internal static class GenericRows
                 KeySpec.Range("RO access", 1),
                 KeySpec.Range("OW update", 2),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Copies a value to another key.",
             Syntax = "source.key destination.key1 [DB=destination-db.int] [replace!REPLACE]",
             Complexity = "O(N)",
@@ -28,7 +28,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RM delete", 1, last: -1)],
-            Routing = Route.Split(MergeBy.Sum),
+            Routing = RoutingRules.Split(ReplyMergeMode.Sum),
             Summary = "Removes keys.",
             Tips = "request_policy:multi_shard response_policy:agg_sum",
             Syntax = "key.key+",
@@ -38,7 +38,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Serializes the value of a key.",
             Tips = "nondeterministic_output",
             Syntax = "key.key",
@@ -48,7 +48,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO", 1, last: -1)],
-            Routing = Route.Split(MergeBy.Sum),
+            Routing = RoutingRules.Split(ReplyMergeMode.Sum),
             Summary = "Counts how many of the keys exist.",
             Tips = "request_policy:multi_shard response_policy:agg_sum",
             Syntax = "key.key+",
@@ -58,7 +58,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets the time to live in seconds.",
             Syntax = "key.key seconds.int [condition(nx!NX|xx!XX|gt!GT|lt!LT)^7.0.0]",
             Complexity = "O(1)",
@@ -67,7 +67,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets the moment of expiry as Unix time in seconds.",
             Syntax = "key.key unix-time-seconds.time [condition(nx!NX|xx!XX|gt!GT|lt!LT)^7.0.0]",
             Complexity = "O(1)",
@@ -76,7 +76,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells the moment of expiry as Unix time in seconds.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -84,7 +84,7 @@ internal static class GenericRows
         new("keys", 2, "1.0.0", ReadOnly, EnumerationCommands.Keys)
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
-            Routing = Route.AllShards(MergeBy.Elements),
+            Routing = RoutingRules.AllShards(ReplyMergeMode.Elements),
             Summary = "Returns all keys that match a pattern.",
             Tips = "request_policy:all_shards nondeterministic_output_order",
             Syntax = "pattern.pattern",
@@ -98,7 +98,7 @@ internal static class GenericRows
                 KeySpec.Range("RW access delete", 3),
                 KeySpec.After("RW access delete incomplete", "KEYS", -2, last: -1),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Moves keys to another server.",
             Tips = "nondeterministic_output",
             Syntax = "host port.int key_or_empty_string(key.key|empty_string!) destination-db.int timeout.int [copy!COPY^3.0.0] [replace!REPLACE^3.0.0] "
@@ -109,14 +109,14 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Moves a key to another database.",
             Syntax = "key.key db.int",
             Complexity = "O(1)",
         },
         new("object", -2, "2.2.3", None)
         {
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Inspects how values are stored.",
             Subcommands =
             [
@@ -124,7 +124,7 @@ internal static class GenericRows
                 {
                     Categories = AclCategories.Keyspace,
                     Keys = [KeySpec.Range("RO", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Names the internal encoding of a value.",
                     Tips = "nondeterministic_output",
                     Syntax = "key.key",
@@ -134,7 +134,7 @@ internal static class GenericRows
                 {
                     Categories = AclCategories.Keyspace,
                     Keys = [KeySpec.Range("RO", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Tells how often a key is used, as a logarithm.",
                     Tips = "nondeterministic_output",
                     Syntax = "key.key",
@@ -143,7 +143,7 @@ internal static class GenericRows
                 new("help", 2, "6.2.0", Loading | Stale, HelpCommand.Run)
                 {
                     Categories = AclCategories.Keyspace,
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
@@ -151,7 +151,7 @@ internal static class GenericRows
                 {
                     Categories = AclCategories.Keyspace,
                     Keys = [KeySpec.Range("RO", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Tells how many seconds a key has not been used.",
                     Tips = "nondeterministic_output",
                     Syntax = "key.key",
@@ -161,7 +161,7 @@ internal static class GenericRows
                 {
                     Categories = AclCategories.Keyspace,
                     Keys = [KeySpec.Range("RO", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Tells how many references a value has.",
                     Tips = "nondeterministic_output",
                     Syntax = "key.key",
@@ -173,7 +173,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes the expiry of a key.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -182,7 +182,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets the time to live in milliseconds.",
             Syntax = "key.key milliseconds.int [condition(nx!NX|xx!XX|gt!GT|lt!LT)^7.0.0]",
             Complexity = "O(1)",
@@ -191,7 +191,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets the moment of expiry as Unix time in milliseconds.",
             Syntax = "key.key unix-time-milliseconds.time [condition(nx!NX|xx!XX|gt!GT|lt!LT)^7.0.0]",
             Complexity = "O(1)",
@@ -200,7 +200,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells the moment of expiry as Unix time in milliseconds.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -209,7 +209,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells the remaining time to live in milliseconds.",
             Tips = "nondeterministic_output",
             Syntax = "key.key",
@@ -218,7 +218,7 @@ internal static class GenericRows
         new("randomkey", 1, "1.0.0", ReadOnly, EnumerationCommands.RandomKey)
         {
             Categories = AclCategories.Keyspace,
-            Routing = Route.AllShards(MergeBy.AnyValue),
+            Routing = RoutingRules.AllShards(ReplyMergeMode.AnyValue),
             Summary = "Returns some key of the selected database.",
             Tips = "request_policy:all_shards nondeterministic_output",
             Complexity = "O(1)",
@@ -231,7 +231,7 @@ internal static class GenericRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("OW update", 2),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Renames a key, replacing the target.",
             Syntax = "key.key newkey.key1",
             Complexity = "O(1)",
@@ -244,7 +244,7 @@ internal static class GenericRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("OW insert", 2),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Renames a key if the target does not exist.",
             Syntax = "key.key newkey.key1",
             Complexity = "O(1)",
@@ -253,7 +253,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
             Keys = [KeySpec.Range("OW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Creates a key from a serialized value.",
             Syntax = "key.key ttl.int serialized-value [replace!REPLACE^3.0.0] [absttl!ABSTTL^5.0.0] [IDLETIME=seconds.int^5.0.0] [FREQ=frequency.int^5.0.0]",
             Complexity = "O(1)",
@@ -261,7 +261,7 @@ internal static class GenericRows
         new("scan", -2, "2.8.0", ReadOnly, EnumerationCommands.Scan)
         {
             Categories = AclCategories.Keyspace,
-            Routing = Route.ByCursor,
+            Routing = RoutingRules.ByCursor,
             Summary = "Iterates over the keys of the selected database.",
             Tips = "nondeterministic_output request_policy:special",
             Syntax = "cursor.int [MATCH=pattern.pattern] [COUNT=count.int] [TYPE=type^6.0.0]",
@@ -276,7 +276,7 @@ internal static class GenericRows
                 new KeySpec { Flags = "RO access", Begin = new KeyStartUnknown(), Find = new UnknownKeyFinder() },
                 new KeySpec { Flags = "OW update", Begin = new KeyStartUnknown(), Find = new UnknownKeyFinder() },
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sorts a list, set or sorted set, or stores the sorted items.",
             Syntax = "key.key [BY=pattern.pattern1] [LIMIT=offset_count{offset.int count.int}] [GET=pattern.pattern1++] [order(asc!ASC|desc!DESC)] "
                 + "[sorting!ALPHA] [STORE=destination.key2]",
@@ -290,7 +290,7 @@ internal static class GenericRows
                 KeySpec.Range("RO access", 1),
                 new KeySpec { Flags = "RO access", Begin = new KeyStartUnknown(), Find = new UnknownKeyFinder() },
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sorts a list, set or sorted set.",
             Syntax =
                 "key.key [BY=pattern.pattern1] [LIMIT=offset_count{offset.int count.int}] [GET=pattern.pattern1++] [order(asc!ASC|desc!DESC)] [sorting!ALPHA]",
@@ -300,7 +300,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO", 1, last: -1)],
-            Routing = Route.Split(MergeBy.Sum),
+            Routing = RoutingRules.Split(ReplyMergeMode.Sum),
             Summary = "Counts the keys that exist and renews their access time.",
             Tips = "request_policy:multi_shard response_policy:agg_sum",
             Syntax = "key.key+",
@@ -310,7 +310,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells the remaining time to live in seconds.",
             Tips = "nondeterministic_output",
             Syntax = "key.key",
@@ -320,7 +320,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Names the type of the value at a key.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -329,7 +329,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RM delete", 1, last: -1)],
-            Routing = Route.Split(MergeBy.Sum),
+            Routing = RoutingRules.Split(ReplyMergeMode.Sum),
             Summary = "Removes keys; their memory is freed later.",
             Tips = "request_policy:multi_shard response_policy:agg_sum",
             Syntax = "key.key+",
@@ -338,7 +338,7 @@ internal static class GenericRows
         new("wait", 3, "3.0.0", NoScript, ReplicationCommands.Wait)
         {
             Categories = AclCategories.Connection,
-            Routing = Route.WrittenShards,
+            Routing = RoutingRules.WrittenShards,
             Summary = "Waits until replicas have acknowledged the writes of this connection.",
             Tips = "request_policy:all_shards response_policy:agg_min",
             Syntax = "numreplicas.int timeout.int",
@@ -347,7 +347,7 @@ internal static class GenericRows
         new("waitaof", 4, "7.2.0", NoScript, ReplicationCommands.WaitAof)
         {
             Categories = AclCategories.Connection,
-            Routing = Route.WrittenShards,
+            Routing = RoutingRules.WrittenShards,
             Summary = "Waits until the disks of this server and of replicas have the writes of this connection.",
             Syntax = "numlocal.int numreplicas.int timeout.int",
             Complexity = "O(1)",

@@ -12,7 +12,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds members with their positions.",
             Syntax = "key.key [condition(nx!NX|xx!XX)^6.2.0] [change!CH^6.2.0] longitude_latitude_member{longitude.double latitude.double member}+",
             Complexity = "O(log(N))",
@@ -21,7 +21,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Computes the distance between two members.",
             Syntax = "key.key member1 member2 [unit(m!M|km!KM|ft!FT|mi!MI)]",
             Complexity = "O(log(N))",
@@ -30,7 +30,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells the geohashes of members.",
             Syntax = "key.key member+",
             Complexity = "O(log(N))",
@@ -39,7 +39,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells the positions of members.",
             Syntax = "key.key member+",
             Complexity = "O(N)",
@@ -53,7 +53,7 @@ internal static class GeoRows
                 KeySpec.After("OW update", "STORE", 6),
                 KeySpec.After("OW update", "STOREDIST", 6),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Finds members around a position, or stores them.",
             Syntax = "key.key longitude.double latitude.double radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] "
                 + "[withhash!WITHHASH] [count{COUNT=count.int [any!ANY^6.2.0]}] [order(asc!ASC|desc!DESC)] [STORE=key.key1] [STOREDIST=key.key2]",
@@ -64,7 +64,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Finds members around a position.",
             Syntax = "key.key longitude.double latitude.double radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] "
                 + "[withhash!WITHHASH] [count{COUNT=count.int [any!ANY^6.2.0]}] [order(asc!ASC|desc!DESC)]",
@@ -80,7 +80,7 @@ internal static class GeoRows
                 KeySpec.After("OW update", "STORE", 5),
                 KeySpec.After("OW update", "STOREDIST", 5),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Finds members around another member, or stores them.",
             Syntax = "key.key member radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] "
                 + "[count{COUNT=count.int [any!ANY]}] [order(asc!ASC|desc!DESC)] [STORE=key.key1] [STOREDIST=key.key2]",
@@ -91,7 +91,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Finds members around another member.",
             Syntax = "key.key member radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] "
                 + "[count{COUNT=count.int [any!ANY]}] [order(asc!ASC|desc!DESC)]",
@@ -102,7 +102,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Finds members inside a circle, box or polygon.",
             Syntax =
                 "key.key [from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double})] by(circle{BYRADIUS=radius.double "
@@ -119,7 +119,7 @@ internal static class GeoRows
                 KeySpec.Range("OW update", 1),
                 KeySpec.Range("RO access", 2),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Stores the members found inside a circle, box or polygon.",
             Syntax =
                 "destination.key source.key1 [from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double})] "

@@ -13,7 +13,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RW delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes fields; a hash without fields is removed.",
             Syntax = "key.key field+",
             Complexity = "O(N)",
@@ -23,7 +23,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RO", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Says whether a field exists.",
             Syntax = "key.key field",
             Complexity = "O(1)",
@@ -32,7 +32,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets the time to live of fields in seconds.",
             Syntax = "key.key seconds.int [condition(nx!NX|xx!XX|gt!GT|lt!LT)] FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -41,7 +41,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets the moment at which fields expire as Unix time in seconds.",
             Syntax = "key.key unix-time-seconds.time [condition(nx!NX|xx!XX|gt!GT|lt!LT)] FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -50,7 +50,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells when fields expire as Unix time in seconds.",
             Syntax = "key.key FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -60,7 +60,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the value of a field.",
             Syntax = "key.key field",
             Complexity = "O(1)",
@@ -69,7 +69,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns all fields and their values.",
             Tips = "nondeterministic_output_order",
             Syntax = "key.key",
@@ -79,7 +79,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW access delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the values of fields and removes the fields.",
             Syntax = "key.key FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -88,7 +88,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the values of fields and changes their expiry.",
             Syntax = "key.key [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)] "
                 + "FIELDS=fields{numfields.int field+}",
@@ -99,7 +99,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds to the integer in a field.",
             Syntax = "key.key field increment.int",
             Complexity = "O(1)",
@@ -109,7 +109,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds to the number in a field.",
             Syntax = "key.key field increment.double",
             Complexity = "O(1)",
@@ -118,7 +118,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns all fields.",
             Tips = "nondeterministic_output_order",
             Syntax = "key.key",
@@ -128,7 +128,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Counts the fields.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -137,7 +137,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the values of several fields.",
             Syntax = "key.key field+",
             Complexity = "O(N)",
@@ -146,7 +146,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets several fields.",
             Syntax = "key.key field_value{field value}+",
             Complexity = "O(N)",
@@ -156,7 +156,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Takes the expiry of fields away.",
             Syntax = "key.key FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -165,7 +165,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets the time to live of fields in milliseconds.",
             Syntax = "key.key milliseconds.int [condition(nx!NX|xx!XX|gt!GT|lt!LT)] FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -174,7 +174,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets the moment at which fields expire as Unix time in milliseconds.",
             Syntax = "key.key unix-time-milliseconds.time [condition(nx!NX|xx!XX|gt!GT|lt!LT)] FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -183,7 +183,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells when fields expire as Unix time in milliseconds.",
             Syntax = "key.key FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -192,7 +192,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells the time to live of fields in milliseconds.",
             Syntax = "key.key FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -201,7 +201,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns random fields.",
             Tips = "nondeterministic_output",
             Syntax = "key.key [options{count.int [withvalues!WITHVALUES]}]",
@@ -211,7 +211,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Iterates over fields and values.",
             Tips = "nondeterministic_output",
             Syntax = "key.key cursor.int [MATCH=pattern.pattern] [COUNT=count.int] [novalues!NOVALUES^7.4.0]",
@@ -222,7 +222,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets fields and counts the new ones.",
             Syntax = "key.key field_value{field value}+",
             Complexity = "O(1)",
@@ -231,7 +231,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets fields, with conditions and expiry.",
             Syntax = "key.key [key-condition(nx!NX|xx!XX)^9.0.0] [condition(fnx!FNX|fxx!FXX)] [expiration(EX=seconds.int|PX=milliseconds.int|"
                 + "EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|keepttl!KEEPTTL)] FIELDS=fields{numfields.int data{field value}+}",
@@ -242,7 +242,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets a field that does not exist yet.",
             Syntax = "key.key field value",
             Complexity = "O(1)",
@@ -251,7 +251,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells the length of a field's value.",
             Syntax = "key.key field",
             Complexity = "O(1)",
@@ -260,7 +260,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells the time to live of fields in seconds.",
             Syntax = "key.key FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -269,7 +269,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns all values.",
             Tips = "nondeterministic_output_order",
             Syntax = "key.key",

@@ -12,7 +12,7 @@ internal static class HyperLogLogRows
         {
             Categories = AclCategories.HyperLogLog,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds elements to a HyperLogLog.",
             Syntax = "key.key [element+]",
             Complexity = "O(1)",
@@ -21,7 +21,7 @@ internal static class HyperLogLogRows
         {
             Categories = AclCategories.HyperLogLog,
             Keys = [new KeySpec { Flags = "RW access", Begin = new KeyStartAtPosition(1), Find = new KeyRange(-1, 1, 0) }],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Estimates how many different elements were added.",
             Syntax = "key.key+",
             Complexity = "O(1)",
@@ -30,7 +30,7 @@ internal static class HyperLogLogRows
         {
             Categories = AclCategories.HyperLogLog,
             Keys = [KeySpec.Range("RW access", 2)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Inspects a HyperLogLog.",
             Syntax = "subcommand key.key",
             IsInternal = true,
@@ -43,7 +43,7 @@ internal static class HyperLogLogRows
                 KeySpec.Range("RW access insert", 1),
                 KeySpec.Range("RO access", 2, last: -1),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Merges HyperLogLogs into one.",
             Syntax = "destkey.key sourcekey.key1+",
             Complexity = "O(N)",
@@ -51,7 +51,7 @@ internal static class HyperLogLogRows
         new("pfselftest", 1, "2.8.9", Admin, HyperLogLogInspection.SelfTest)
         {
             Categories = AclCategories.HyperLogLog,
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Tests the HyperLogLog implementation.",
             IsInternal = true,
         },

@@ -15,7 +15,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Appends values to the arrays at a path.",
             Syntax = "key.key path value+",
             Complexity = "O(M)",
@@ -24,7 +24,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Finds the first place of a value in the arrays at a path.",
             Syntax = "key.key path value [range{start.int [stop.int]}]",
             Complexity = "O(N)",
@@ -33,7 +33,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Inserts values before an index of the arrays at a path.",
             Syntax = "key.key path index.int value+",
             Complexity = "O(N)",
@@ -42,7 +42,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Counts the elements of the arrays at a path.",
             Syntax = "key.key [path]",
             Complexity = "O(M)",
@@ -51,7 +51,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes an element from the arrays at a path and returns it.",
             Syntax = "key.key [FORMAT=format(strings!STRINGS|expand1!EXPAND1|expand!EXPAND)] [place{path [index.int]}]",
             Complexity = "O(N)",
@@ -60,7 +60,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Keeps only a range of the arrays at a path.",
             Syntax = "key.key path start.int stop.int",
             Complexity = "O(N)",
@@ -69,21 +69,21 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Empties the arrays and objects at a path and sets its numbers to 0.",
             Syntax = "key.key [path]",
             Complexity = "O(N)",
         },
         new("json.debug", -2, "1.0.0", None)
         {
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Inspects how documents are stored.",
             Subcommands =
             [
                 new("help", 2, "1.0.0", Loading | Stale, InspectionCommands.Help)
                 {
                     Categories = AclCategories.Json,
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
@@ -91,7 +91,7 @@ internal static class JsonRows
                 {
                     Categories = AclCategories.Json,
                     Keys = [KeySpec.Range("RO", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Tells how many bytes the values at a path take.",
                     Tips = "nondeterministic_output",
                     Syntax = "key.key [path]",
@@ -103,7 +103,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes the values at a path.",
             Syntax = "key.key [path]",
             Complexity = "O(N)",
@@ -112,7 +112,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes the values at a path, as JSON.DEL does.",
             Syntax = "key.key [path]",
             Complexity = "O(N)",
@@ -121,7 +121,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the values at one or more paths as JSON.",
             Syntax = "key.key [INDENT=indent] [NEWLINE=newline] [SPACE=space] [FORMAT=format(string!STRING|expand1!EXPAND1|expand!EXPAND)] [path+]",
             Complexity = "O(N)",
@@ -130,7 +130,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Applies a merge patch to the values at a path.",
             Syntax = "key.key path value",
             Complexity = "O(M+N)",
@@ -139,7 +139,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1, -2)],
-            Routing = Route.Split(MergeBy.Values),
+            Routing = RoutingRules.Split(ReplyMergeMode.Values),
             Summary = "Returns the values at a path in several documents.",
             Syntax = "key.key+ path",
             Complexity = "O(K*N)",
@@ -148,7 +148,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1, -1, 3)],
-            Routing = Route.Split(MergeBy.First) with { FindMalformedKey = MultiSetCommand.FindMalformed },
+            Routing = RoutingRules.Split(ReplyMergeMode.First) with { FindMalformedKey = MultiSetCommand.FindMalformed },
             Summary = "Sets values in several documents at once.",
             Syntax = "triplet{key.key path value}+",
             Complexity = "O(K*(M+N))",
@@ -157,7 +157,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds to the numbers at a path.",
             Syntax = "key.key path value.double",
             Complexity = "O(M)",
@@ -166,7 +166,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Multiplies the numbers at a path.",
             Syntax = "key.key path value.double",
             Complexity = "O(M)",
@@ -175,7 +175,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Raises the numbers at a path to a power.",
             Syntax = "key.key path value.double",
             Complexity = "O(M)",
@@ -184,7 +184,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the names in the objects at a path.",
             Syntax = "key.key [path]",
             Complexity = "O(N)",
@@ -193,7 +193,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Counts the members of the objects at a path.",
             Syntax = "key.key [path]",
             Complexity = "O(M)",
@@ -202,7 +202,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the values at a path as nested replies.",
             Syntax = "key.key [path]",
             Complexity = "O(N)",
@@ -211,7 +211,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets the values at a path, or creates a document.",
             Syntax = "key.key path value [condition(nx!NX|xx!XX)] [FPHA=fpha(bf16!BF16|fp16!FP16|fp32!FP32|fp64!FP64)]",
             Complexity = "O(M+N)",
@@ -220,7 +220,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Appends to the strings at a path.",
             Syntax = "key.key [path] value",
             Complexity = "O(M)",
@@ -229,7 +229,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Counts the bytes of the strings at a path.",
             Syntax = "key.key [path]",
             Complexity = "O(M)",
@@ -238,7 +238,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Negates the booleans at a path.",
             Syntax = "key.key path",
             Complexity = "O(M)",
@@ -247,7 +247,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Names the types of the values at a path.",
             Syntax = "key.key [path]",
             Complexity = "O(M)",

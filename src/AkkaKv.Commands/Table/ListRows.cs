@@ -16,7 +16,7 @@ internal static class ListRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("RW insert", 2),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Moves an item from one list to another, waiting for one if there is none.",
             Syntax = "source.key destination.key1 wherefrom(left!LEFT|right!RIGHT) whereto(left!LEFT|right!RIGHT) timeout.double",
             Complexity = "O(1)",
@@ -25,7 +25,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Counted("RW access delete", 2, 0, 1, 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Takes items from the first list that has any, waiting if none has.",
             Syntax = "timeout.double numkeys.int key.key+ where(left!LEFT|right!RIGHT) [COUNT=count.int]",
             Complexity = "O(N+M)",
@@ -34,7 +34,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW access delete", 1, last: -2)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Takes the first item of the first list that has one, waiting if none has.",
             Syntax = "key.key+ timeout.double",
             Complexity = "O(N)",
@@ -43,7 +43,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW access delete", 1, last: -2)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Takes the last item of the first list that has one, waiting if none has.",
             Syntax = "key.key+ timeout.double",
             Complexity = "O(N)",
@@ -56,7 +56,7 @@ internal static class ListRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("RW insert", 2),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Moves the last item of one list to the front of another, waiting for one.",
             Syntax = "source.key destination.key1 timeout.double",
             Complexity = "O(1)",
@@ -66,7 +66,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the item at an index.",
             Syntax = "key.key index.int",
             Complexity = "O(N)",
@@ -75,7 +75,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Inserts an item before or after another.",
             Syntax = "key.key where(before!BEFORE|after!AFTER) pivot element",
             Complexity = "O(N)",
@@ -84,7 +84,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RO", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells the length of a list.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -97,7 +97,7 @@ internal static class ListRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("RW insert", 2),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Moves an item from one list to another and returns it.",
             Syntax = "source.key destination.key1 wherefrom(left!LEFT|right!RIGHT) whereto(left!LEFT|right!RIGHT)",
             Complexity = "O(1)",
@@ -106,7 +106,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Counted("RW access delete", 1, 0, 1, 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Takes items from the first list that has any.",
             Syntax = "numkeys.int key.key+ where(left!LEFT|right!RIGHT) [COUNT=count.int]",
             Complexity = "O(N+M)",
@@ -115,7 +115,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW access delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Takes items from the front.",
             Syntax = "key.key [count.int^6.2.0]",
             Complexity = "O(N)",
@@ -124,7 +124,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Finds the index of an item.",
             Syntax = "key.key element [RANK=rank.int] [COUNT=num-matches.int] [MAXLEN=len.int]",
             Complexity = "O(N)",
@@ -133,7 +133,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds items at the front.",
             Syntax = "key.key element+",
             Complexity = "O(1)",
@@ -142,7 +142,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds items at the front of an existing list.",
             Syntax = "key.key element+",
             Complexity = "O(1)",
@@ -151,7 +151,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns a range of items.",
             Syntax = "key.key start.int stop.int",
             Complexity = "O(S+N)",
@@ -160,7 +160,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes items equal to a value.",
             Syntax = "key.key count.int element",
             Complexity = "O(N+M)",
@@ -169,7 +169,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Replaces the item at an index.",
             Syntax = "key.key index.int element",
             Complexity = "O(N)",
@@ -178,7 +178,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Keeps only a range of items.",
             Syntax = "key.key start.int stop.int",
             Complexity = "O(N)",
@@ -187,7 +187,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW access delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Takes items from the end.",
             Syntax = "key.key [count.int^6.2.0]",
             Complexity = "O(N)",
@@ -200,7 +200,7 @@ internal static class ListRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("RW insert", 2),
             ],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Moves the last item of one list to the front of another.",
             Syntax = "source.key destination.key1",
             Complexity = "O(1)",
@@ -210,7 +210,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds items at the end.",
             Syntax = "key.key element+",
             Complexity = "O(1)",
@@ -219,7 +219,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds items at the end of an existing list.",
             Syntax = "key.key element+",
             Complexity = "O(1)",

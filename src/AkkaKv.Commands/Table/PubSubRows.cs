@@ -11,60 +11,60 @@ internal static class PubSubRows
     [
         new("psubscribe", -2, "2.0.0", PubSub | NoScript | Loading | Stale | SubscribedContext, SubscriptionCommands.SubscribePattern)
         {
-            Routing = Route.Router(RouterAction.Subscription),
+            Routing = RoutingRules.Router(RouterAction.Subscription),
             Summary = "Listens to all channels that match patterns.",
             Syntax = "pattern{pattern.pattern}+",
             Complexity = "O(N)",
         },
         new("publish", 3, "2.0.0", PubSub | Loading | Stale | Fast | MayReplicate, PublishCommands.Publish)
         {
-            Routing = Route.AnyShard.And(RouterAction.Publish),
+            Routing = RoutingRules.AnyShard.And(RouterAction.Publish),
             Summary = "Sends a message to a channel.",
             Syntax = "channel message",
             Complexity = "O(N+M)",
         },
         new("pubsub", -2, "2.8.0", None)
         {
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Inspects channels and subscriptions.",
             Subcommands =
             [
                 new("channels", -2, "2.8.0", PubSub | Loading | Stale, PublishCommands.Channels)
                 {
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Names the channels that have listeners.",
                     Syntax = "[pattern.pattern]",
                     Complexity = "O(N)",
                 },
                 new("help", 2, "6.2.0", Loading | Stale, HelpCommand.Run)
                 {
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
                 new("numpat", 2, "2.8.0", PubSub | Loading | Stale, PublishCommands.CountPatterns)
                 {
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Counts the different patterns that are listened to.",
                     Complexity = "O(1)",
                 },
                 new("numsub", -2, "2.8.0", PubSub | Loading | Stale, PublishCommands.CountSubscribers)
                 {
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Counts the listeners of channels.",
                     Syntax = "[channel+]",
                     Complexity = "O(N)",
                 },
                 new("shardchannels", -2, "7.0.0", PubSub | Loading | Stale, PublishCommands.ShardChannels)
                 {
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Names the shard channels that have listeners.",
                     Syntax = "[pattern.pattern]",
                     Complexity = "O(N)",
                 },
                 new("shardnumsub", -2, "7.0.0", PubSub | Loading | Stale, PublishCommands.CountShardSubscribers)
                 {
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Counts the listeners of shard channels.",
                     Syntax = "[shardchannel+]",
                     Complexity = "O(N)",
@@ -73,7 +73,7 @@ internal static class PubSubRows
         },
         new("punsubscribe", -1, "2.0.0", PubSub | NoScript | Loading | Stale | SubscribedContext, SubscriptionCommands.UnsubscribePattern)
         {
-            Routing = Route.Router(RouterAction.Subscription),
+            Routing = RoutingRules.Router(RouterAction.Subscription),
             Summary = "Stops listening to patterns.",
             Syntax = "[pattern.pattern+]",
             Complexity = "O(N+M)",
@@ -81,7 +81,7 @@ internal static class PubSubRows
         new("spublish", 3, "7.0.0", PubSub | Loading | Stale | Fast | MayReplicate, PublishCommands.PublishToShard)
         {
             Keys = [KeySpec.Range("not_key", 1)],
-            Routing = Route.ByKeys.And(RouterAction.Publish),
+            Routing = RoutingRules.ByKeys.And(RouterAction.Publish),
             Summary = "Sends a message to a shard channel.",
             Syntax = "shardchannel message",
             Complexity = "O(N)",
@@ -89,14 +89,14 @@ internal static class PubSubRows
         new("ssubscribe", -2, "7.0.0", PubSub | NoScript | Loading | Stale | SubscribedContext, SubscriptionCommands.SubscribeShard)
         {
             Keys = [KeySpec.Range("not_key", 1, last: -1)],
-            Routing = Route.Router(RouterAction.Subscription),
+            Routing = RoutingRules.Router(RouterAction.Subscription),
             Summary = "Listens to shard channels.",
             Syntax = "shardchannel+",
             Complexity = "O(N)",
         },
         new("subscribe", -2, "2.0.0", PubSub | NoScript | Loading | Stale | SubscribedContext, SubscriptionCommands.Subscribe)
         {
-            Routing = Route.Router(RouterAction.Subscription),
+            Routing = RoutingRules.Router(RouterAction.Subscription),
             Summary = "Listens to channels.",
             Syntax = "channel+",
             Complexity = "O(N)",
@@ -104,14 +104,14 @@ internal static class PubSubRows
         new("sunsubscribe", -1, "7.0.0", PubSub | NoScript | Loading | Stale | SubscribedContext, SubscriptionCommands.UnsubscribeShard)
         {
             Keys = [KeySpec.Range("not_key", 1, last: -1)],
-            Routing = Route.Router(RouterAction.Subscription),
+            Routing = RoutingRules.Router(RouterAction.Subscription),
             Summary = "Stops listening to shard channels.",
             Syntax = "[shardchannel+]",
             Complexity = "O(N)",
         },
         new("unsubscribe", -1, "2.0.0", PubSub | NoScript | Loading | Stale | SubscribedContext, SubscriptionCommands.Unsubscribe)
         {
-            Routing = Route.Router(RouterAction.Subscription),
+            Routing = RoutingRules.Router(RouterAction.Subscription),
             Summary = "Stops listening to channels.",
             Syntax = "[channel+]",
             Complexity = "O(N)",

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Table;
 public static class RepeatableCommands
 {
     /// <summary>Whether the command may be repeated whatever its options are.</summary>
-    public static bool Has(CommandRow command) => command.Has(CommandFlags.ReadOnly) || command.RepeatRule == RepeatRule.Always;
+    public static bool Has(CommandRow command) => command.Has(CommandFlags.ReadOnly) || command.RepeatRule == WriteRepeatRule.Always;
 
     /// <summary>
     /// A request's effects on data. EXEC has none itself. A blocking pop (BLPOP) counts as having none: an error would not tell the client what it had taken

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Table;
 
 /// <summary>Where a router of several shards sends a command. With a single master, everything but <see cref="Router"/> goes to that master.</summary>
-public enum RouteTo
+public enum RoutingTarget
 {
     /// <summary>The command is sent to the shard of its keys, which must share a slot.</summary>
     Keys,
@@ -46,7 +46,7 @@ public enum RouteTo
 }
 
 /// <summary>How a router merges the replies of several shards. An error from any shard becomes the reply, except with <see cref="OneSucceeds"/>.</summary>
-public enum MergeBy
+public enum ReplyMergeMode
 {
     /// <summary>The merged reply is the first shard's reply.</summary>
     First,
@@ -158,7 +158,7 @@ public delegate int MalformedKeyFinder(in Arguments request);
 /// <summary>What a router does with a command.</summary>
 /// <param name="To">The shards to which a router sends the command.</param>
 /// <param name="Merge">How a router merges the replies of several shards.</param>
-public sealed record RoutingRule(RouteTo To, MergeBy Merge = MergeBy.First)
+public sealed record RoutingRule(RoutingTarget To, ReplyMergeMode Merge = ReplyMergeMode.First)
 {
     /// <summary>What a router must do for the command besides forwarding it.</summary>
     public RouterAction Action { get; init; }
@@ -179,37 +179,37 @@ public sealed record RoutingRule(RouteTo To, MergeBy Merge = MergeBy.First)
 }
 
 /// <summary>Shorthands for the routing rules in the command table.</summary>
-internal static class Route
+internal static class RoutingRules
 {
-    public static RoutingRule ByKeys { get; } = new(RouteTo.Keys);
+    public static RoutingRule ByKeys { get; } = new(RoutingTarget.Keys);
 
-    public static RoutingRule AnyShard { get; } = new(RouteTo.AnyShard);
+    public static RoutingRule AnyShard { get; } = new(RoutingTarget.AnyShard);
 
-    public static RoutingRule ChangeAll { get; } = new(RouteTo.AllShards) { Changes = true };
+    public static RoutingRule ChangeAll { get; } = new(RoutingTarget.AllShards) { Changes = true };
 
-    public static RoutingRule ByCursor { get; } = new(RouteTo.Cursor);
+    public static RoutingRule ByCursor { get; } = new(RoutingTarget.Cursor);
 
-    public static RoutingRule WrittenShards { get; } = new(RouteTo.WrittenShards, MergeBy.Minimum);
+    public static RoutingRule WrittenShards { get; } = new(RoutingTarget.WrittenShards, ReplyMergeMode.Minimum);
 
-    public static RoutingRule OneServerOnly { get; } = new(RouteTo.Refused)
+    public static RoutingRule OneServerOnly { get; } = new(RoutingTarget.Refused)
     {
         Reason = "This command is for one server; a router of several shards does not pass it on",
     };
 
-    public static RoutingRule Query { get; } = new(RouteTo.Query);
+    public static RoutingRule Query { get; } = new(RoutingTarget.Query);
 
-    public static RoutingRule ChangeIndexes { get; } = new(RouteTo.IndexDefinitions) { Changes = true };
+    public static RoutingRule ChangeIndexes { get; } = new(RoutingTarget.IndexDefinitions) { Changes = true };
 
     /// <summary>The routing rule for FT.CURSOR. A read advances the cursor, so if a router repeated a read whose reply was lost, the client would miss rows.</summary>
-    public static RoutingRule ByQueryCursor { get; } = new(RouteTo.QueryCursor) { Changes = true };
+    public static RoutingRule ByQueryCursor { get; } = new(RoutingTarget.QueryCursor) { Changes = true };
 
-    public static RoutingRule Owners(MergeBy merge) => new(RouteTo.Owners, merge);
+    public static RoutingRule Owners(ReplyMergeMode merge) => new(RoutingTarget.Owners, merge);
 
-    public static RoutingRule Split(MergeBy merge) => new(RouteTo.SplitKeys, merge);
+    public static RoutingRule Split(ReplyMergeMode merge) => new(RoutingTarget.SplitKeys, merge);
 
-    public static RoutingRule AllShards(MergeBy merge) => new(RouteTo.AllShards, merge);
+    public static RoutingRule AllShards(ReplyMergeMode merge) => new(RoutingTarget.AllShards, merge);
 
-    public static RoutingRule LiveShards(MergeBy merge) => new(RouteTo.LiveShards, merge);
+    public static RoutingRule LiveShards(ReplyMergeMode merge) => new(RoutingTarget.LiveShards, merge);
 
-    public static RoutingRule Router(RouterAction action) => new(RouteTo.Router) { Action = action };
+    public static RoutingRule Router(RouterAction action) => new(RoutingTarget.Router) { Action = action };
 }

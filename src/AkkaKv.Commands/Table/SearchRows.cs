@@ -10,71 +10,71 @@ internal static class SearchRows
 {
     public static readonly CommandRow[] Rows =
     [
-        new("ft._list", 1, "2.0.0", ReadOnly, RouterRequests.OfOwners(IndexCommands.List))
+        new("ft._list", 1, "2.0.0", ReadOnly, RoutedSearchRequests.OfOwners(IndexCommands.List))
         {
             Categories = AclCategories.Search,
-            Routing = Route.Owners(MergeBy.CommonElements),
+            Routing = RoutingRules.Owners(ReplyMergeMode.CommonElements),
             Summary = "Returns the names of all indexes.",
             Complexity = "O(N)",
         },
         new("ft.aggregate", -3, "1.1.0", ReadOnly, SearchCommand.Of(QueryCommands.Aggregate))
         {
             Categories = AclCategories.Search,
-            Routing = Route.Query,
+            Routing = RoutingRules.Query,
             Summary = "Groups, computes and sorts over the documents that match a query.",
             Syntax = "index query [option+]",
             Complexity = "O(N) for N matching documents",
         },
-        new("ft.aliasadd", 3, "1.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.AddAlias, ShardDefinitionCommands.HasAlias))
+        new("ft.aliasadd", 3, "1.0.0", Write | DenyOom, ShardedIndexDefinitionCommands.Of(DefinitionCommands.AddAlias, ShardedIndexDefinitionCommands.HasAlias))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "Gives an index another name.",
             Syntax = "alias index",
             Complexity = "O(1)",
         },
-        new("ft.aliasdel", 2, "1.0.0", Write, ShardDefinitionCommands.Of(DefinitionCommands.DeleteAlias, ShardDefinitionCommands.LacksAlias))
+        new("ft.aliasdel", 2, "1.0.0", Write, ShardedIndexDefinitionCommands.Of(DefinitionCommands.DeleteAlias, ShardedIndexDefinitionCommands.LacksAlias))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "Removes an alias.",
             Syntax = "alias",
             Complexity = "O(1)",
         },
-        new("ft.aliasupdate", 3, "1.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.UpdateAlias))
+        new("ft.aliasupdate", 3, "1.0.0", Write | DenyOom, ShardedIndexDefinitionCommands.Of(DefinitionCommands.UpdateAlias))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "Adds an alias, or points it at another index.",
             Syntax = "alias index",
             Complexity = "O(1)",
         },
-        new("ft.alter", -5, "1.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.Alter, ShardDefinitionCommands.HasFields))
+        new("ft.alter", -5, "1.0.0", Write | DenyOom, ShardedIndexDefinitionCommands.Of(DefinitionCommands.Alter, ShardedIndexDefinitionCommands.HasFields))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "Adds fields to an index, and builds it again.",
             Syntax = "index [skipinitialscan!SKIPINITIALSCAN] schema!SCHEMA add!ADD field+",
             Complexity = "O(N) in the background, for N keys",
         },
-        new("ft.create", -4, "1.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.Create, ShardDefinitionCommands.HasIndex))
+        new("ft.create", -4, "1.0.0", Write | DenyOom, ShardedIndexDefinitionCommands.Of(DefinitionCommands.Create, ShardedIndexDefinitionCommands.HasIndex))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "Creates an index of hashes or JSON documents.",
             Syntax = "index [option+] schema!SCHEMA field+",
             Complexity = "O(N) in the background, for N keys",
         },
         new("ft.cursor", -2, "1.1.0", None)
         {
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Commands on the cursors of FT.AGGREGATE.",
             Subcommands =
             [
                 new("del", 4, "1.1.0", ReadOnly, SearchCommand.Of(CursorCommands.Delete))
                 {
                     Categories = AclCategories.Search,
-                    Routing = Route.ByQueryCursor,
+                    Routing = RoutingRules.ByQueryCursor,
                     Summary = "Closes a cursor.",
                     Syntax = "index cursor_id.int",
                     Complexity = "O(1)",
@@ -82,41 +82,41 @@ internal static class SearchRows
                 new("help", 2, "1.1.0", Loading | Stale, HelpCommand.Run)
                 {
                     Categories = AclCategories.Search,
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
                 new("read", -4, "1.1.0", ReadOnly, SearchCommand.Of(CursorCommands.Read))
                 {
                     Categories = AclCategories.Search,
-                    Routing = Route.ByQueryCursor,
+                    Routing = RoutingRules.ByQueryCursor,
                     Summary = "Returns the next rows of a cursor.",
                     Syntax = "index cursor_id.int [COUNT=read_size.int]",
                     Complexity = "O(N) for N rows",
                 },
             ],
         },
-        new("ft.drop", -2, "1.0.0", Write, ShardDefinitionCommands.Of(DropCommands.Drop, ShardDefinitionCommands.LacksIndex))
+        new("ft.drop", -2, "1.0.0", Write, ShardedIndexDefinitionCommands.Of(DropCommands.Drop, ShardedIndexDefinitionCommands.LacksIndex))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "Removes an index and its documents.",
             Syntax = "index [keepdocs!KEEPDOCS]",
             Complexity = "O(N) for N documents",
             Deprecated = ("2.0.0", "FT.DROPINDEX"),
         },
-        new("ft.dropindex", -2, "2.0.0", Write, ShardDefinitionCommands.Of(DropCommands.DropIndex, ShardDefinitionCommands.LacksIndex))
+        new("ft.dropindex", -2, "2.0.0", Write, ShardedIndexDefinitionCommands.Of(DropCommands.DropIndex, ShardedIndexDefinitionCommands.LacksIndex))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "Removes an index, and with DD its documents.",
             Syntax = "index [dd!DD]",
             Complexity = "O(1), or O(N) with DD",
         },
-        new("ft.info", 2, "1.0.0", ReadOnly, RouterRequests.OfOwners(IndexCommands.Info))
+        new("ft.info", 2, "1.0.0", ReadOnly, RoutedSearchRequests.OfOwners(IndexCommands.Info))
         {
             Categories = AclCategories.Search,
-            Routing = Route.Owners(MergeBy.IndexInfo),
+            Routing = RoutingRules.Owners(ReplyMergeMode.IndexInfo),
             Summary = "Returns the definition, size and progress of an index.",
             Syntax = "index",
             Complexity = "O(1)",
@@ -124,69 +124,69 @@ internal static class SearchRows
         new("ft.search", -3, "1.0.0", ReadOnly, SearchCommand.Of(QueryCommands.Search))
         {
             Categories = AclCategories.Search,
-            Routing = Route.Query,
+            Routing = RoutingRules.Query,
             Summary = "Returns the documents that match a query.",
             Syntax = "index query [option+]",
             Complexity = "O(N) for N matching documents",
         },
-        new("ft._aliasaddifnx", 3, "2.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.UpdateAlias))
+        new("ft._aliasaddifnx", 3, "2.0.0", Write | DenyOom, ShardedIndexDefinitionCommands.Of(DefinitionCommands.UpdateAlias))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "FT.ALIASADD, as Redis replicates it.",
             Syntax = "alias index",
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._aliasdelifx", 2, "2.0.0", Write, ShardDefinitionCommands.Of(DefinitionCommands.DeleteAliasIfThere))
+        new("ft._aliasdelifx", 2, "2.0.0", Write, ShardedIndexDefinitionCommands.Of(DefinitionCommands.DeleteAliasIfThere))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "FT.ALIASDEL, as Redis replicates it.",
             Syntax = "alias",
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._alterifnx", -5, "2.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.AlterIfMissing))
+        new("ft._alterifnx", -5, "2.0.0", Write | DenyOom, ShardedIndexDefinitionCommands.Of(DefinitionCommands.AlterIfMissing))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "FT.ALTER, as Redis replicates it.",
             Syntax = "index schema!SCHEMA add!ADD field+",
             Complexity = "O(N) in the background, for N keys",
             IsInternal = true,
         },
-        new("ft._createifnx", -4, "2.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.CreateIfMissing))
+        new("ft._createifnx", -4, "2.0.0", Write | DenyOom, ShardedIndexDefinitionCommands.Of(DefinitionCommands.CreateIfMissing))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "FT.CREATE, as Redis replicates it.",
             Syntax = "index [option+] schema!SCHEMA field+",
             Complexity = "O(N) in the background, for N keys",
             IsInternal = true,
         },
-        new("ft._dropifx", -2, "2.0.0", Write, ShardDefinitionCommands.Of(DropCommands.DropIfThere))
+        new("ft._dropifx", -2, "2.0.0", Write, ShardedIndexDefinitionCommands.Of(DropCommands.DropIfThere))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "FT.DROP, as Redis replicates it.",
             Syntax = "index [option+]",
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._dropindexifx", -2, "2.0.0", Write, ShardDefinitionCommands.Of(DropCommands.DropIfThere))
+        new("ft._dropindexifx", -2, "2.0.0", Write, ShardedIndexDefinitionCommands.Of(DropCommands.DropIfThere))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "FT.DROPINDEX, as Redis replicates it.",
             Syntax = "index [option+]",
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._restore", 3, "8.8.0", Write | DenyOom | NoScript, ShardDefinitionCommands.Of(IndexRestore.Run))
+        new("ft._restore", 3, "8.8.0", Write | DenyOom | NoScript, ShardedIndexDefinitionCommands.Of(IndexRestore.Run))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
-            Routing = Route.ChangeIndexes,
+            Routing = RoutingRules.ChangeIndexes,
             Summary = "Sets the definitions of all indexes, for a restore, a copy or a slot move.",
             Syntax = "definitions policy(flush!FLUSH|replace!REPLACE)",
             Complexity = "O(N) in the background, for N keys",

@@ -11,13 +11,13 @@ internal static class ServerProfilingRows
     [
         new("commandlog", -2, "8.1.0", None)
         {
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Inspects the logs of slow commands, large requests and large replies.",
             Subcommands =
             [
                 new("get", 4, "8.1.0", Admin | Loading | Stale, CommandLogCommands.Get)
                 {
-                    Routing = Route.AllShards(MergeBy.SlowLog),
+                    Routing = RoutingRules.AllShards(ReplyMergeMode.SlowLog),
                     Summary = "Shows the latest entries of a log.",
                     Tips = "request_policy:all_nodes nondeterministic_output",
                     Syntax = "count.int type(slow!SLOW|large-request!LARGE-REQUEST|large-reply!LARGE-REPLY)",
@@ -25,13 +25,13 @@ internal static class ServerProfilingRows
                 },
                 new("help", 2, "8.1.0", Loading | Stale, HelpCommand.Run)
                 {
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
                 new("len", 3, "8.1.0", Admin | Loading | Stale, CommandLogCommands.Length)
                 {
-                    Routing = Route.AllShards(MergeBy.Sum),
+                    Routing = RoutingRules.AllShards(ReplyMergeMode.Sum),
                     Summary = "Counts the entries of a log.",
                     Tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output",
                     Syntax = "type(slow!SLOW|large-request!LARGE-REQUEST|large-reply!LARGE-REPLY)",
@@ -39,7 +39,7 @@ internal static class ServerProfilingRows
                 },
                 new("reset", 3, "8.1.0", Admin | Loading | Stale, CommandLogCommands.Reset)
                 {
-                    Routing = Route.ChangeAll,
+                    Routing = RoutingRules.ChangeAll,
                     Summary = "Removes all entries of a log.",
                     Tips = "request_policy:all_nodes response_policy:all_succeeded",
                     Syntax = "type(slow!SLOW|large-request!LARGE-REQUEST|large-reply!LARGE-REPLY)",
@@ -49,33 +49,33 @@ internal static class ServerProfilingRows
         },
         new("hotkeys", -2, "8.6.0", None)
         {
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Finds the keys that take the most time or traffic.",
             Subcommands =
             [
                 new("get", 2, "8.6.0", Admin | NoScript, HotKeysCommands.Get)
                 {
-                    Routing = Route.AllShards(MergeBy.Elements),
+                    Routing = RoutingRules.AllShards(ReplyMergeMode.Elements),
                     Summary = "Shows what was collected.",
                     Tips = "nondeterministic_output request_policy:special response_policy:special",
                     Complexity = "O(1)",
                 },
                 new("help", 2, "8.6.1", Loading | Stale, HelpCommand.Run)
                 {
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
                 new("reset", 2, "8.6.0", Admin | NoScript, HotKeysCommands.Reset)
                 {
-                    Routing = Route.ChangeAll,
+                    Routing = RoutingRules.ChangeAll,
                     Summary = "Discards a collection that has stopped.",
                     Tips = "request_policy:special",
                     Complexity = "O(1)",
                 },
                 new("start", -2, "8.6.0", Admin | NoScript, HotKeysStartCommand.Run)
                 {
-                    Routing = Route.ChangeAll,
+                    Routing = RoutingRules.ChangeAll,
                     Summary = "Begins a new collection.",
                     Tips = "request_policy:special",
                     Syntax = "METRICS=metrics{count.int [cpu!CPU] [net!NET]} [COUNT=k.int] [DURATION=seconds.int] [SAMPLE=ratio.int] [SLOTS=slots{count.int "
@@ -84,7 +84,7 @@ internal static class ServerProfilingRows
                 },
                 new("stop", 2, "8.6.0", Admin | NoScript, HotKeysCommands.Stop)
                 {
-                    Routing = Route.ChangeAll,
+                    Routing = RoutingRules.ChangeAll,
                     Summary = "Stops the collection and keeps its results.",
                     Tips = "request_policy:special",
                     Complexity = "O(1)",
@@ -93,13 +93,13 @@ internal static class ServerProfilingRows
         },
         new("slowlog", -2, "2.2.12", None)
         {
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Inspects the log of slow commands.",
             Subcommands =
             [
                 new("get", -2, "2.2.12", Admin | Loading | Stale, CommandLogCommands.GetSlow)
                 {
-                    Routing = Route.AllShards(MergeBy.SlowLog),
+                    Routing = RoutingRules.AllShards(ReplyMergeMode.SlowLog),
                     Summary = "Shows the latest entries.",
                     Tips = "request_policy:all_nodes nondeterministic_output",
                     Syntax = "[count.int]",
@@ -107,20 +107,20 @@ internal static class ServerProfilingRows
                 },
                 new("help", 2, "6.2.0", Loading | Stale, HelpCommand.Run)
                 {
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
                 new("len", 2, "2.2.12", Admin | Loading | Stale, CommandLogCommands.LengthOfSlow)
                 {
-                    Routing = Route.AllShards(MergeBy.Sum),
+                    Routing = RoutingRules.AllShards(ReplyMergeMode.Sum),
                     Summary = "Counts the entries.",
                     Tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output",
                     Complexity = "O(1)",
                 },
                 new("reset", 2, "2.2.12", Admin | Loading | Stale, CommandLogCommands.ResetSlow)
                 {
-                    Routing = Route.ChangeAll,
+                    Routing = RoutingRules.ChangeAll,
                     Summary = "Removes all entries.",
                     Tips = "request_policy:all_nodes response_policy:all_succeeded",
                     Complexity = "O(N)",

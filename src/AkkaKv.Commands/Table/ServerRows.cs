@@ -10,13 +10,13 @@ internal static class ServerRows
     [
         new("bgrewriteaof", 1, "1.0.0", Admin | NoScript | NoAsyncLoading, ProcessCommands.RewriteAof)
         {
-            Routing = Route.ChangeAll,
+            Routing = RoutingRules.ChangeAll,
             Summary = "Rewrites the append-only file in the background.",
             Complexity = "O(1)",
         },
         new("bgsave", -1, "1.0.0", Admin | NoScript | NoAsyncLoading, ProcessCommands.SaveInBackground)
         {
-            Routing = Route.ChangeAll,
+            Routing = RoutingRules.ChangeAll,
             Summary = "Saves the data set in the background.",
             Syntax = "[operation(schedule!SCHEDULE^3.2.2|cancel!CANCEL^8.1.0)]",
             Complexity = "O(1)",
@@ -24,7 +24,7 @@ internal static class ServerRows
         new("flushall", -1, "1.0.0", Write, DataSetCommands.FlushAll)
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
-            Routing = Route.ChangeAll,
+            Routing = RoutingRules.ChangeAll,
             Summary = "Removes all keys of all databases.",
             Tips = "request_policy:all_shards response_policy:all_succeeded",
             Syntax = "[async(async!ASYNC^4.0.0|sync!SYNC^6.2.0)]",
@@ -33,7 +33,7 @@ internal static class ServerRows
         new("flushdb", -1, "1.0.0", Write, DataSetCommands.FlushDatabase)
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
-            Routing = Route.ChangeAll,
+            Routing = RoutingRules.ChangeAll,
             Summary = "Removes all keys of the selected database.",
             Tips = "request_policy:all_shards response_policy:all_succeeded",
             Syntax = "[async(async!ASYNC^4.0.0|sync!SYNC^6.2.0)]",
@@ -42,20 +42,20 @@ internal static class ServerRows
         new("lastsave", 1, "1.0.0", Loading | Stale | Fast, ProcessCommands.LastSave)
         {
             Categories = AclCategories.Admin | AclCategories.Dangerous,
-            Routing = Route.AllShards(MergeBy.Minimum),
+            Routing = RoutingRules.AllShards(ReplyMergeMode.Minimum),
             Summary = "Tells when the data set was last saved.",
             Tips = "nondeterministic_output",
             Complexity = "O(1)",
         },
         new("save", 1, "1.0.0", Admin | NoScript | NoAsyncLoading | NoMulti, ProcessCommands.Save)
         {
-            Routing = Route.ChangeAll,
+            Routing = RoutingRules.ChangeAll,
             Summary = "Saves the data set while nothing else runs.",
             Complexity = "O(N)",
         },
         new("shutdown", -1, "1.0.0", Admin | NoScript | Loading | Stale | NoMulti | AllowBusy, ProcessCommands.Shutdown)
         {
-            Routing = Route.OneServerOnly,
+            Routing = RoutingRules.OneServerOnly,
             Summary = "Ends the server.",
             Syntax =
                 "[nosave_save(nosave!NOSAVE|save!SAVE)] [now!NOW^7.0.0] [force!FORCE^7.0.0] [abort!ABORT^7.0.0] [safe!SAFE^9.0.0] [failover!FAILOVER^9.0.0]",
@@ -64,7 +64,7 @@ internal static class ServerRows
         new("swapdb", 3, "4.0.0", Write | Fast, DataSetCommands.SwapDatabases)
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
-            Routing = Route.ChangeAll,
+            Routing = RoutingRules.ChangeAll,
             Summary = "Exchanges two databases.",
             Syntax = "index1.int index2.int",
             Complexity = "O(N)",

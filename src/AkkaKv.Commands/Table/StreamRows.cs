@@ -13,7 +13,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Marks entries as handled by a consumer group.",
             Syntax = "key.key group id+",
             Complexity = "O(1)",
@@ -22,7 +22,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW update delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Acknowledges entries for a consumer group and removes them.",
             Syntax = "key.key group [condition(keepref!KEEPREF|delref!DELREF|acked!ACKED)] IDS=ids{numids.int id+}",
             Complexity = "O(1)",
@@ -31,7 +31,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [new KeySpec { Flags = "RW update", Begin = new KeyStartAtPosition(1), Find = new KeyRange(0, 1, 0) }],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Appends an entry to a stream.",
             Tips = "nondeterministic_output",
             Syntax =
@@ -44,7 +44,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Takes over entries that were pending too long.",
             Tips = "nondeterministic_output",
             Syntax = "key.key group consumer min-idle-time start [COUNT=count.int] [justid!JUSTID]",
@@ -54,7 +54,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets how long a stream keeps idempotent ids, and how many.",
             Syntax = "key.key [IDMP-DURATION=idmp-duration.int] [IDMP-MAXSIZE=idmp-maxsize.int]",
             Complexity = "O(1)",
@@ -63,7 +63,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Takes over pending entries.",
             Tips = "nondeterministic_output",
             Syntax = "key.key group consumer min-idle-time id+ [IDLE=ms.int] [TIME=unix-time-milliseconds.time] [RETRYCOUNT=count.int] [force!FORCE] "
@@ -74,7 +74,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes entries.",
             Syntax = "key.key id+",
             Complexity = "O(1)",
@@ -83,14 +83,14 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes entries, with a choice about those that consumer groups still need.",
             Syntax = "key.key [condition(keepref!KEEPREF|delref!DELREF|acked!ACKED)] IDS=ids{numids.int id+}",
             Complexity = "O(1)",
         },
         new("xgroup", -2, "5.0.0", None)
         {
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Manages consumer groups.",
             Subcommands =
             [
@@ -98,7 +98,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RW insert", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Creates a group.",
                     Syntax = "key.key groupname id(id|new_id!$) [mkstream!MKSTREAM] [ENTRIESREAD=entries_read.int]",
                     Complexity = "O(1)",
@@ -107,7 +107,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RW insert", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Creates a consumer.",
                     Syntax = "key.key groupname consumername",
                     Complexity = "O(1)",
@@ -116,7 +116,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RW delete", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Removes a consumer.",
                     Syntax = "key.key groupname consumername",
                     Complexity = "O(1)",
@@ -125,7 +125,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RW delete", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Removes a group.",
                     Syntax = "key.key groupname",
                     Complexity = "O(N)",
@@ -133,7 +133,7 @@ internal static class StreamRows
                 new("help", 2, "5.0.0", Loading | Stale, HelpCommand.Run)
                 {
                     Categories = AclCategories.Stream,
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
@@ -141,7 +141,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RW update", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Sets the last entry that was delivered to a group.",
                     Syntax = "key.key groupname id(id|new_id!$) [ENTRIESREAD=entries_read.int]",
                     Complexity = "O(1)",
@@ -152,14 +152,14 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Records the idempotent id with which a producer added an entry.",
             Syntax = "key.key pid iid stream-id",
             Complexity = "O(1)",
         },
         new("xinfo", -2, "5.0.0", None)
         {
-            Routing = Route.AnyShard,
+            Routing = RoutingRules.AnyShard,
             Summary = "Inspects streams.",
             Subcommands =
             [
@@ -167,7 +167,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RO access", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Describes the consumers of a group.",
                     Tips = "nondeterministic_output",
                     Syntax = "key.key groupname",
@@ -177,7 +177,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RO access", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Describes the groups of a stream.",
                     Syntax = "key.key",
                     Complexity = "O(1)",
@@ -185,7 +185,7 @@ internal static class StreamRows
                 new("help", 2, "5.0.0", Loading | Stale, HelpCommand.Run)
                 {
                     Categories = AclCategories.Stream,
-                    Routing = Route.AnyShard,
+                    Routing = RoutingRules.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
@@ -193,7 +193,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RO access", 2)],
-                    Routing = Route.ByKeys,
+                    Routing = RoutingRules.ByKeys,
                     Summary = "Describes a stream.",
                     Syntax = "key.key [FULL=full{[COUNT=count.int]}]",
                     Complexity = "O(1)",
@@ -204,7 +204,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RO", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Counts the entries of a stream.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -213,7 +213,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Releases pending entries so that other consumers can claim them.",
             Syntax = "key.key group mode(silent!SILENT|fail!FAIL|fatal!FATAL) IDS=ids{numids.int id+} [RETRYCOUNT=count.int] [force!FORCE]",
             Complexity = "O(1)",
@@ -222,7 +222,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Describes entries that were delivered but not acknowledged.",
             Tips = "nondeterministic_output",
             Syntax = "key.key group [filters{[IDLE=min-idle-time.int^6.2.0] start end count.int [consumer]}]",
@@ -232,7 +232,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the entries between two ids.",
             Syntax = "key.key start end [COUNT=count.int]",
             Complexity = "O(N)",
@@ -241,7 +241,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.After("RO access", "STREAMS", 1, last: -1, limit: 2)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns new entries of streams, optionally waiting for some.",
             Syntax = "[COUNT=count.int] [BLOCK=milliseconds.int] STREAMS=streams{key.key+ id+}",
             Complexity = "O(N)",
@@ -250,7 +250,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.After("RO access", "STREAMS", 4, last: -1, limit: 2)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns new or pending entries for a consumer of a group, optionally waiting.",
             Syntax = "GROUP=group_consumer{group consumer} [COUNT=count.int] [BLOCK=milliseconds.int] [CLAIM=min-idle-time.int^8.4.0] [noack!NOACK] "
                 + "STREAMS=streams{key.key+ id+}",
@@ -260,7 +260,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the entries between two ids in reverse.",
             Syntax = "key.key end start [COUNT=count.int]",
             Complexity = "O(N)",
@@ -269,7 +269,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets the last id of a stream.",
             Syntax = "key.key last-id [ENTRIESADDED=entries_added.int^7.0.0] [MAXDELETEDID=max_deleted_entry_id^7.0.0]",
             Complexity = "O(1)",
@@ -278,7 +278,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes old entries.",
             Tips = "nondeterministic_output",
             Syntax = "key.key trim{strategy(maxlen!MAXLEN|minid!MINID^6.2.0) [operator(equal!=|approximately!~)] threshold [LIMIT=count.int^6.2.0] "

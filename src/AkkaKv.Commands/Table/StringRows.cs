@@ -12,7 +12,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Appends bytes to a string; a missing key is created.",
             Syntax = "key.key value",
             Complexity = "O(1)",
@@ -21,7 +21,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Subtracts one from an integer.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -30,7 +30,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Subtracts a number from an integer.",
             Syntax = "key.key decrement.int",
             Complexity = "O(1)",
@@ -39,7 +39,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW delete variable_flags", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes a key, with a condition on its value or digest.",
             Syntax = "key.key [condition(IFEQ=ifeq-value|IFNE=ifne-value|IFDEQ=ifdeq-digest|IFDNE=ifdne-digest)]",
             Complexity = "O(N)",
@@ -48,7 +48,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RM delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes a string if it has the given value.",
             Syntax = "key.key value",
             Complexity = "O(N)",
@@ -57,7 +57,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the XXH3 digest of a string.",
             Syntax = "key.key",
             Complexity = "O(N)",
@@ -66,7 +66,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the string at a key.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -75,7 +75,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the string at a key and removes the key.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -84,7 +84,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [new KeySpec { Flags = "RW access update", Begin = new KeyStartAtPosition(1), Find = new KeyRange(0, 1, 0) }],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the string at a key and changes its expiry.",
             Syntax = "key.key [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)]",
             Complexity = "O(1)",
@@ -93,7 +93,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns a part of a string.",
             Syntax = "key.key start.int end.int",
             Complexity = "O(N)",
@@ -102,7 +102,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Replaces the string at a key and returns the old one.",
             Syntax = "key.key value",
             Complexity = "O(1)",
@@ -112,7 +112,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds one to an integer.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -121,7 +121,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds a number to an integer.",
             Syntax = "key.key increment.int",
             Complexity = "O(1)",
@@ -130,7 +130,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds a number to a floating-point number.",
             Syntax = "key.key increment.double",
             Complexity = "O(1)",
@@ -139,7 +139,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds to a number within bounds, and changes its expiry.",
             Syntax = "key.key [increment(BYFLOAT=float.double|BYINT=integer.int)] [saturate!SATURATE] [LBOUND=lowerbound] [UBOUND=upperbound] "
                 + "[expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)] [enx!ENX]",
@@ -149,7 +149,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1, last: 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Finds the longest common subsequence of two strings.",
             Syntax = "key1.key key2.key [len!LEN] [idx!IDX] [MINMATCHLEN=len.int] [withmatchlen!WITHMATCHLEN]",
             Complexity = "O(N*M)",
@@ -158,7 +158,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1, last: -1)],
-            Routing = Route.Split(MergeBy.Values),
+            Routing = RoutingRules.Split(ReplyMergeMode.Values),
             Summary = "Returns the strings at several keys.",
             Tips = "request_policy:multi_shard",
             Syntax = "key.key+",
@@ -168,7 +168,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW update", 1, last: -1, step: 2)],
-            Routing = Route.Split(MergeBy.First),
+            Routing = RoutingRules.Split(ReplyMergeMode.First),
             Summary = "Sets several strings at once.",
             Tips = "request_policy:multi_shard response_policy:all_succeeded",
             Syntax = "key_value{key.key value}+",
@@ -178,7 +178,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Counted("OW update", 1, numberIndex: 0, firstKey: 1, step: 2)],
-            Routing = Route.Split(MergeBy.First),
+            Routing = RoutingRules.Split(ReplyMergeMode.First),
             Summary = "Sets several strings at once, with a condition and a common expiry.",
             Tips = "request_policy:multi_shard response_policy:all_succeeded",
             Syntax = "numkeys.int data{key.key value}+ [condition(nx!NX|xx!XX)] "
@@ -189,7 +189,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW insert", 1, last: -1, step: 2)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets several strings if none of the keys exists.",
             Tips = "request_policy:multi_shard response_policy:agg_min",
             Syntax = "key_value{key.key value}+",
@@ -199,7 +199,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets a string with a time to live in milliseconds.",
             Syntax = "key.key milliseconds.int value",
             Complexity = "O(1)",
@@ -208,7 +208,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [new KeySpec { Flags = "RW access update variable_flags", Begin = new KeyStartAtPosition(1), Find = new KeyRange(0, 1, 0) }],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets the string at a key, with conditions and expiry.",
             Syntax =
                 "key.key value [condition(nx!NX|xx!XX|IFEQ=ifeq-value^8.4.0|IFNE=ifne-value^8.4.0|IFDEQ=ifdeq-digest^8.4.0|IFDNE=ifdne-digest^8.4.0)^2.6.12] "
@@ -220,7 +220,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets a string with a time to live in seconds.",
             Syntax = "key.key seconds.int value",
             Complexity = "O(1)",
@@ -229,7 +229,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets a string if the key does not exist.",
             Syntax = "key.key value",
             Complexity = "O(1)",
@@ -238,7 +238,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Overwrites a part of a string.",
             Syntax = "key.key offset.int value",
             Complexity = "O(1)",
@@ -247,7 +247,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells the length of a string.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -256,7 +256,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns a part of a string.",
             Syntax = "key.key start.int end.int",
             Complexity = "O(N)",

@@ -12,7 +12,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RW update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds observations to a t-digest.",
             Syntax = "key.key value.double+",
             Complexity = "O(N*log(N)+C) for C centroids",
@@ -21,7 +21,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Estimates the observations at ranks of a t-digest.",
             Syntax = "key.key rank.int+",
             Complexity = "O(N*log(C)) for C centroids",
@@ -30,7 +30,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Estimates the observations at ranks of a t-digest, counted from the greatest.",
             Syntax = "key.key reverse_rank.int+",
             Complexity = "O(N*log(C)) for C centroids",
@@ -39,7 +39,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Estimates the fractions of the observations of a t-digest that are below values.",
             Syntax = "key.key value.double+",
             Complexity = "O(N*log(C)) for C centroids",
@@ -48,7 +48,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Creates a t-digest.",
             Syntax = "key.key [COMPRESSION=compression.int]",
             Complexity = "O(1)",
@@ -57,7 +57,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the compression and the counters of a t-digest.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -66,7 +66,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the greatest observation of a t-digest.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -75,7 +75,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RW access update", 1), KeySpec.Counted("RO access", 2, numberIndex: 0, firstKey: 1, step: 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Merges t-digests into one.",
             Syntax = "destination-key.key numkeys.int source-key.key1+ [COMPRESSION=compression.int] [override!OVERRIDE]",
             Complexity = "O(N*C) for C centroids",
@@ -84,7 +84,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the least observation of a t-digest.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -93,7 +93,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Estimates quantiles of a t-digest.",
             Syntax = "key.key quantile.double+",
             Complexity = "O(N*log(C)) for C centroids",
@@ -102,7 +102,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Estimates the ranks of values in a t-digest.",
             Syntax = "key.key value.double+",
             Complexity = "O(N*log(C)) for C centroids",
@@ -111,7 +111,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RW delete", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes all observations from a t-digest.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -120,7 +120,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Estimates the ranks of values in a t-digest, counted from the greatest.",
             Syntax = "key.key value.double+",
             Complexity = "O(N*log(C)) for C centroids",
@@ -129,7 +129,7 @@ internal static class TDigestRows
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Estimates the mean of the observations between two quantiles of a t-digest.",
             Syntax = "key.key low_cut_quantile.double high_cut_quantile.double",
             Complexity = "O(C) for C centroids",

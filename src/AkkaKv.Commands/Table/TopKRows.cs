@@ -12,7 +12,7 @@ internal static class TopKRows
         {
             Categories = AclCategories.TopK,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Counts items in a top-k list, and returns those that they expel.",
             Syntax = "key.key items+",
             Complexity = "O(N*K)",
@@ -21,7 +21,7 @@ internal static class TopKRows
         {
             Categories = AclCategories.TopK,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Estimates the counts of items in a top-k list.",
             Syntax = "key.key item+",
             Complexity = "O(N)",
@@ -30,7 +30,7 @@ internal static class TopKRows
         {
             Categories = AclCategories.TopK,
             Keys = [KeySpec.Range("RW access update", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Increases the counts of items in a top-k list, and returns those that they expel.",
             Syntax = "key.key items{item increment.int}+",
             Complexity = "O(N*K)",
@@ -39,7 +39,7 @@ internal static class TopKRows
         {
             Categories = AclCategories.TopK,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the size, width, depth and decay of a top-k list.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -48,7 +48,7 @@ internal static class TopKRows
         {
             Categories = AclCategories.TopK,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the items of a top-k list, the most frequent first.",
             Syntax = "key.key [withcount!WITHCOUNT]",
             Complexity = "O(K*log(K))",
@@ -57,7 +57,7 @@ internal static class TopKRows
         {
             Categories = AclCategories.TopK,
             Keys = [KeySpec.Range("RO access", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Tells whether items are in a top-k list.",
             Syntax = "key.key item+",
             Complexity = "O(N*K)",
@@ -66,7 +66,7 @@ internal static class TopKRows
         {
             Categories = AclCategories.TopK,
             Keys = [KeySpec.Range("RW insert", 1)],
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Creates a top-k list.",
             Syntax = "key.key topk.int [params{width.int depth.int decay.double}]",
             Complexity = "O(1)",

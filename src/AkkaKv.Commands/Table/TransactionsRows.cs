@@ -11,27 +11,27 @@ internal static class TransactionsRows
         new("discard", 1, "2.0.0", NoScript | Loading | Stale | Fast | AllowBusy | NeverQueued, TransactionCommands.Discard)
         {
             Categories = AclCategories.Transaction,
-            Routing = Route.Router(RouterAction.Discard),
+            Routing = RoutingRules.Router(RouterAction.Discard),
             Summary = "Drops the queued commands of a transaction.",
             Complexity = "O(N)",
         },
         new("exec", 1, "1.2.0", NoScript | Loading | Stale | SkipSlowlog | NeverQueued, TransactionCommands.Exec)
         {
             Categories = AclCategories.Transaction,
-            Routing = Route.Router(RouterAction.Exec),
+            Routing = RoutingRules.Router(RouterAction.Exec),
             Summary = "Runs the queued commands of a transaction.",
         },
         new("multi", 1, "1.2.0", NoScript | Loading | Stale | Fast | AllowBusy | NeverQueued, TransactionCommands.Multi)
         {
             Categories = AclCategories.Transaction,
-            Routing = Route.Router(RouterAction.Multi),
+            Routing = RoutingRules.Router(RouterAction.Multi),
             Summary = "Begins a transaction.",
             Complexity = "O(1)",
         },
         new("unwatch", 1, "2.2.0", NoScript | Loading | Stale | Fast | AllowBusy, TransactionCommands.Unwatch)
         {
             Categories = AclCategories.Transaction,
-            Routing = Route.Router(RouterAction.Unwatch),
+            Routing = RoutingRules.Router(RouterAction.Unwatch),
             Summary = "Forgets all watched keys.",
             Complexity = "O(1)",
         },
@@ -39,7 +39,7 @@ internal static class TransactionsRows
         {
             Categories = AclCategories.Transaction,
             Keys = [KeySpec.Range("RO", 1, last: -1)],
-            Routing = Route.Router(RouterAction.Watch),
+            Routing = RoutingRules.Router(RouterAction.Watch),
             Summary = "Watches keys, so that a transaction fails if they change.",
             Syntax = "key.key+",
             Complexity = "O(1)",

@@ -14,7 +14,7 @@ internal static class VectorSetRows
         new("vadd", -5, "8.0.0", Write | DenyOom, AddCommand.Run)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Adds an element to a vector set, or replaces its vector.",
             Syntax = "key.key [REDUCE=dim.int] format(fp32!FP32|values!VALUES) vector element [cas!CAS] [quant_type(noquant!NOQUANT|bin!BIN|q8!Q8)]"
                 + " [EF=build-exploration-factor.int] [SETATTR=attributes] [M=numlinks.int]",
@@ -23,7 +23,7 @@ internal static class VectorSetRows
         new("vcard", 2, "8.0.0", ReadOnly | Fast, InspectionCommands.Count)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the number of elements in a vector set.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -31,7 +31,7 @@ internal static class VectorSetRows
         new("vdim", 2, "8.0.0", ReadOnly | Fast, InspectionCommands.Dimensions)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the number of dimensions of a vector set.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -39,7 +39,7 @@ internal static class VectorSetRows
         new("vemb", -3, "8.0.0", ReadOnly | Fast, InspectionCommands.Embedding)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the vector of an element.",
             Syntax = "key.key element [raw!RAW]",
             Complexity = "O(1)",
@@ -47,7 +47,7 @@ internal static class VectorSetRows
         new("vgetattr", 3, "8.0.0", ReadOnly | Fast, ElementCommands.GetAttributes)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the attributes of an element.",
             Syntax = "key.key element",
             Complexity = "O(1)",
@@ -55,7 +55,7 @@ internal static class VectorSetRows
         new("vinfo", 2, "8.0.0", ReadOnly | Fast, InspectionCommands.Info)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the parameters and the size of a vector set.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -63,7 +63,7 @@ internal static class VectorSetRows
         new("vismember", 3, "8.2.0", ReadOnly, ElementCommands.IsMember)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Determines whether a vector set has an element.",
             Syntax = "key.key element",
             Complexity = "O(1)",
@@ -71,7 +71,7 @@ internal static class VectorSetRows
         new("vlinks", -3, "8.0.0", ReadOnly | Fast, InspectionCommands.Links)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns an element's neighbours on each level of the graph.",
             Syntax = "key.key element [withscores!WITHSCORES]",
             Complexity = "O(1)",
@@ -80,7 +80,7 @@ internal static class VectorSetRows
         {
             Categories = AclCategories.Dangerous,
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Appends an element with its links to a vector set that is being moved.",
             Syntax = "key.key element attributes record",
             Complexity = "O(log N)",
@@ -89,7 +89,7 @@ internal static class VectorSetRows
         new("vrandmember", -2, "8.0.0", ReadOnly, ListingCommands.RandomMember)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns random elements of a vector set.",
             Syntax = "key.key [count.int]",
             Complexity = "O(M)",
@@ -97,7 +97,7 @@ internal static class VectorSetRows
         new("vrange", -4, "8.4.0", ReadOnly, ListingCommands.Range)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the elements of a vector set within a lexicographical range.",
             Syntax = "key.key start end [count.int]",
             Complexity = "O(log N + M)",
@@ -105,7 +105,7 @@ internal static class VectorSetRows
         new("vrem", 3, "8.0.0", Write, ElementCommands.Remove)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Removes an element from a vector set. Deletes the set if it was the last.",
             Syntax = "key.key element",
             Complexity = "O(log N)",
@@ -113,7 +113,7 @@ internal static class VectorSetRows
         new("vsetattr", 4, "8.0.0", Write | Fast, ElementCommands.SetAttributes)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Sets or removes the attributes of an element.",
             Syntax = "key.key element json",
             Complexity = "O(1)",
@@ -121,7 +121,7 @@ internal static class VectorSetRows
         new("vsim", -4, "8.0.0", ReadOnly, SimilarityCommand.Run)
         {
             Keys = FirstKey,
-            Routing = Route.ByKeys,
+            Routing = RoutingRules.ByKeys,
             Summary = "Returns the elements that are most similar to a vector or to an element.",
             Syntax = "key.key format(ele!ELE|fp32!FP32|values!VALUES) vector_or_element [withscores!WITHSCORES] [withattribs!WITHATTRIBS] [COUNT=count.int]"
                 + " [EPSILON=max_distance.double] [EF=search-exploration-factor.int] [FILTER=expression] [FILTER-EF=max-filtering-effort.int] [truth!TRUTH] "

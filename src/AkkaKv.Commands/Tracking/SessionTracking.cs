@@ -1,7 +1,7 @@
 namespace AkkaKv.Commands.Tracking;
 
 /// <summary>Which of a connection's reads are tracked for invalidation.</summary>
-public enum TrackingSelection
+public enum TrackingOptMode
 {
     /// <summary>All of the connection's reads are tracked.</summary>
     Everything,
@@ -20,7 +20,7 @@ public sealed class SessionTracking
     public bool IsBroadcast { get; init; }
 
     /// <summary>Which reads are tracked for the connection: OPTIN, OPTOUT or all.</summary>
-    public TrackingSelection Selection { get; init; }
+    public TrackingOptMode Selection { get; init; }
 
     /// <summary>NOLOOP: the client is not notified of its own changes.</summary>
     public bool IsNoLoop { get; init; }
@@ -43,8 +43,8 @@ public sealed class SessionTracking
     /// <summary>Whether the keys that the running command reads are remembered.</summary>
     internal bool RemembersReads => !IsBroadcast && Selection switch
     {
-        TrackingSelection.OptIn => IsCachingGiven,
-        TrackingSelection.OptOut => !IsCachingGiven,
+        TrackingOptMode.OptIn => IsCachingGiven,
+        TrackingOptMode.OptOut => !IsCachingGiven,
         _ => true,
     };
 }

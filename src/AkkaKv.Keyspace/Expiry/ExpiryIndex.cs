@@ -25,7 +25,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 
     static ExpiryIndex()
     {
-        Debug.Assert(EntriesPerPage * sizeof(Node) == PagePool.PageSize && sizeof(Node) == BytesPerEntry);
+        Debug.Assert(EntriesPerPage * sizeof(ExpiryHeapNode) == PagePool.PageSize && sizeof(ExpiryHeapNode) == BytesPerEntry);
     }
 
     /// <summary>Number of entries that have an expiry.</summary>
@@ -50,7 +50,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         EnsureRoom();
         entry.ExpireAtMs = expireAtMs;
         var position = (uint)Count++;
-        SiftUp(position, new Node { ExpireAtMs = expireAtMs, Entry = entry });
+        SiftUp(position, new ExpiryHeapNode { ExpireAtMs = expireAtMs, Entry = entry });
     }
 
     /// <summary>Changes the expiry of an entry that has one.</summary>
@@ -60,7 +60,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         AssertHas(entry);
         EndDeferral(entry);
         entry.ExpireAtMs = expireAtMs;
-        Sift(entry.ExpiryPosition, new Node { ExpireAtMs = expireAtMs, Entry = entry });
+        Sift(entry.ExpiryPosition, new ExpiryHeapNode { ExpireAtMs = expireAtMs, Entry = entry });
     }
 
     /// <summary>Removes an entry and takes its expiry away.</summary>
@@ -89,7 +89,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         }
 
         _deferredCount++;
-        SiftDown(entry.ExpiryPosition, new Node { ExpireAtMs = long.MaxValue, Entry = entry });
+        SiftDown(entry.ExpiryPosition, new ExpiryHeapNode { ExpireAtMs = long.MaxValue, Entry = entry });
     }
 
     /// <summary>
@@ -178,10 +178,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         FreeFirstPage();
     }
 
-    private Node* At(uint position)
+    private ExpiryHeapNode* At(uint position)
     {
         Debug.Assert(position >> PageShift < _pages.Count);
-        return (Node*)_pages[(int)(position >> PageShift)] + (position & (EntriesPerPage - 1));
+        return (ExpiryHeapNode*)_pages[(int)(position >> PageShift)] + (position & (EntriesPerPage - 1));
     }
 
     private void EndDeferral(EntryBlock entry)
@@ -192,7 +192,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         }
     }
 
-    private void Sift(uint position, Node node)
+    private void Sift(uint position, ExpiryHeapNode node)
     {
         if (position > 0 && node.ExpireAtMs < At((position - 1) / Children)->ExpireAtMs)
         {
@@ -204,7 +204,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         }
     }
 
-    private void SiftUp(uint position, Node node)
+    private void SiftUp(uint position, ExpiryHeapNode node)
     {
         while (position > 0)
         {
@@ -221,7 +221,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         Put(position, node);
     }
 
-    private void SiftDown(uint position, Node node)
+    private void SiftDown(uint position, ExpiryHeapNode node)
     {
         while (true)
         {
@@ -253,7 +253,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         Put(position, node);
     }
 
-    private void Put(uint position, Node node)
+    private void Put(uint position, ExpiryHeapNode node)
     {
         *At(position) = node;
         var entry = node.Entry;
@@ -327,7 +327,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         Debug.Assert(entry.ExpiryPosition < Count && At(entry.ExpiryPosition)->Entry.Address == entry.Address, "The entry is not at its recorded position.");
 
     [StructLayout(LayoutKind.Sequential)]
-    private struct Node
+    private struct ExpiryHeapNode
     {
         public long ExpireAtMs;
         public EntryBlock Entry;

@@ -19,7 +19,7 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     public uint NewEntryClock { get; set; }
 
     /// <summary>A received large value whose buffer the store may take over; see <see cref="Store.Offered"/>.</summary>
-    public LargeValue? Offered { get; set; }
+    public LargeValueReceiveBuffer? Offered { get; set; }
 
     /// <summary>
     /// Disposes freed memory on another thread; if null, memory is returned at once. Unmapping 2 MB usually takes 0.1 ms, but it waits for a TLB shootdown,

@@ -47,8 +47,8 @@ internal sealed unsafe class MemoryCompaction(Database database)
             else
             {
                 var before = Moved + Kept;
-                var pass = new Pass { Compaction = this };
-                _cursor = TableIteration.Scan(_contents!.Table, _cursor, ref pass, static (ref Pass it, Entry entry) => it.Compaction.Consider(entry));
+                var pass = new CompactionScanState { Compaction = this };
+                _cursor = TableIteration.Scan(_contents!.Table, _cursor, ref pass, static (ref CompactionScanState it, Entry entry) => it.Compaction.Consider(entry));
                 budget -= (int)Math.Max(Moved + Kept - before, 1);
             }
 
@@ -128,9 +128,9 @@ internal sealed unsafe class MemoryCompaction(Database database)
 
     private ulong ConsiderElements(TableRoot* root, ulong cursor)
     {
-        var pass = new Pass { Compaction = this };
+        var pass = new CompactionScanState { Compaction = this };
         var table = new HashTable(root, _contents!.Heap, _contents.Hasher);
-        return TableIteration.Scan(table, cursor, ref pass, static (ref Pass it, Entry element) => it.Compaction.ConsiderElement(element.Slot));
+        return TableIteration.Scan(table, cursor, ref pass, static (ref CompactionScanState it, Entry element) => it.Compaction.ConsiderElement(element.Slot));
     }
 
     private void ConsiderElement(Slot slot)
@@ -164,7 +164,7 @@ internal sealed unsafe class MemoryCompaction(Database database)
     /// <summary>The hash table of a value's elements, if compaction may move them; otherwise null.</summary>
     private static TableRoot* MovableElements(EntryBlock entry) => entry.IsStructured ? ValueTypes.StructureOf(entry).MovableElementsOf(entry) : null;
 
-    private ref struct Pass
+    private ref struct CompactionScanState
     {
         public MemoryCompaction Compaction;
     }

@@ -67,7 +67,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     }
 
     /// <summary>The snapshots that walk large values of this heap.</summary>
-    public Snapshots.ValueWalks Walks { get; } = new();
+    public Snapshots.LargeValueSnapshotRegistry Walks { get; } = new();
 
     /// <summary>Bytes taken from the operating system, in use or not.</summary>
     public long ReservedBytes => _pages.ReservedBytes + _largeBytes;

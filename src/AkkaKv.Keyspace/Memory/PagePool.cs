@@ -18,8 +18,8 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
 
     private const int PagesPerChunk = 32;
 
-    private readonly Dictionary<nint, Chunk> _chunks = [];
-    private Chunk? _available;
+    private readonly Dictionary<nint, MappedPageChunk> _chunks = [];
+    private MappedPageChunk? _available;
     private int _emptyChunks;
     private long _rentedPages;
 
@@ -137,16 +137,16 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
         IdlePages = 0;
     }
 
-    private Chunk AddChunk()
+    private MappedPageChunk AddChunk()
     {
-        var chunk = new Chunk(Context.MapChunk());
+        var chunk = new MappedPageChunk(Context.MapChunk());
         _chunks.Add((nint)chunk.Start, chunk);
         _emptyChunks++;
         Link(chunk);
         return chunk;
     }
 
-    private void Link(Chunk chunk)
+    private void Link(MappedPageChunk chunk)
     {
         chunk.Previous = null;
         chunk.Next = _available;
@@ -158,7 +158,7 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
         _available = chunk;
     }
 
-    private void Unlink(Chunk chunk)
+    private void Unlink(MappedPageChunk chunk)
     {
         if (chunk.Previous != null)
         {
@@ -177,14 +177,14 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
         chunk.Previous = chunk.Next = null;
     }
 
-    private sealed class Chunk(byte* start)
+    private sealed class MappedPageChunk(byte* start)
     {
         public readonly byte* Start = start;
         public uint FreePages = uint.MaxValue;
 
         // Pages that were used since the chunk was mapped or their memory was released.
         public uint BackedPages;
-        public Chunk? Previous;
-        public Chunk? Next;
+        public MappedPageChunk? Previous;
+        public MappedPageChunk? Next;
     }
 }

@@ -20,8 +20,8 @@ internal sealed class DatabaseSnapshot : IDisposable
     private readonly bool _inParts;
     private readonly NativeHeap _heap;
     private readonly SavedEntryCopies _kept;
-    private readonly Queue<ValueWalk> _walks = new();
-    private ValueWalk? _walk;
+    private readonly Queue<LargeValueSnapshotIterator> _walks = new();
+    private LargeValueSnapshotIterator? _walk;
     private ulong _cursor;
     private bool _isTableWalked;
     private bool _isAbandoned;
@@ -121,8 +121,8 @@ internal sealed class DatabaseSnapshot : IDisposable
     {
         if (!_isTableWalked)
         {
-            var walker = new Walker<TState> { Part = this, State = ref state, Visit = visit };
-            _cursor = TableIteration.Scan(Contents.Table, _cursor, ref walker, static (ref Walker<TState> it, Entry entry) => it.See(entry));
+            var walker = new SnapshotScanState<TState> { Part = this, State = ref state, Visit = visit };
+            _cursor = TableIteration.Scan(Contents.Table, _cursor, ref walker, static (ref SnapshotScanState<TState> it, Entry entry) => it.See(entry));
             _isTableWalked = _cursor == 0;
         }
 
@@ -156,7 +156,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         }
     }
 
-    private void StepWalk<TState>(ValueWalk walk, ref TState state, SnapshotPartVisitor<TState>? visitPart)
+    private void StepWalk<TState>(LargeValueSnapshotIterator walk, ref TState state, SnapshotPartVisitor<TState>? visitPart)
     {
         if (!walk.Step(Index, ref state, _isAbandoned ? null : visitPart))
         {
@@ -186,7 +186,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         Contents.Marks.Remove(_bit);
     }
 
-    private ref struct Walker<TState>
+    private ref struct SnapshotScanState<TState>
     {
         public DatabaseSnapshot Part;
         public ref TState State;

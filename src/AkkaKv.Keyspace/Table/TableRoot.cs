@@ -21,7 +21,7 @@ internal struct TableRoot
     /// <summary>The number of entries in the hash table.</summary>
     public long Count;
 
-    /// <summary>The link number in <see cref="Snapshots.ValueWalks"/> while snapshots walk this value; otherwise 0.</summary>
+    /// <summary>The link number in <see cref="Snapshots.LargeValueSnapshotRegistry"/> while snapshots walk this value; otherwise 0.</summary>
     public uint SnapshotLink;
 
     /// <summary>

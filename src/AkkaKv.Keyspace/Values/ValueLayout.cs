@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>The memory layout of a non-string value; stored in the bits where strings have their <see cref="StringForm"/>.</summary>
+/// <summary>The memory layout of a non-string value; stored in the bits where strings have their <see cref="StringEncodingHint"/>.</summary>
 internal enum ValueLayout : byte
 {
     /// <summary>The value is one buffer in Redis's listpack format.</summary>

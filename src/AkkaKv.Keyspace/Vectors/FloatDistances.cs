@@ -5,7 +5,7 @@ using System.Runtime.Intrinsics;
 namespace AkkaKv.Keyspace.Vectors;
 
 /// <summary>The type of the components and the distance of a search index's vectors. A cosine distance is the product of normalized vectors.</summary>
-internal enum FloatKernel : byte
+internal enum FloatDistanceKind : byte
 {
     /// <summary>No float kernel is used, because the vectors belong to a vector set and not to a search index.</summary>
     None,
@@ -20,7 +20,7 @@ internal enum FloatKernel : byte
 /// <summary>Computes the distances of a search index's vectors: 1 minus the inner product, or the sum of squared differences. Sums have 64 bits for components of 64 bits and 32 bits otherwise, as in Redis. Their order is fixed, so that every processor gives the same bits.</summary>
 internal static unsafe class FloatDistances
 {
-    private interface IComponents<T>
+    private interface IVectorComponentReader<T>
         where T : unmanaged
     {
         static abstract T At(byte* vector, nint index);
@@ -28,10 +28,10 @@ internal static unsafe class FloatDistances
         static abstract Vector256<T> From(byte* vector, nint index);
     }
 
-    public static int ComponentBytesOf(FloatKernel kernel) => kernel switch
+    public static int ComponentBytesOf(FloatDistanceKind kernel) => kernel switch
     {
-        FloatKernel.Product16 or FloatKernel.Squares16 => sizeof(ushort),
-        FloatKernel.Product64 or FloatKernel.Squares64 => sizeof(double),
+        FloatDistanceKind.Product16 or FloatDistanceKind.Squares16 => sizeof(ushort),
+        FloatDistanceKind.Product64 or FloatDistanceKind.Squares64 => sizeof(double),
         _ => sizeof(float),
     };
 
@@ -41,8 +41,8 @@ internal static unsafe class FloatDistances
     {
         var distance = format.Kernel switch
         {
-            FloatKernel.Product32 => (double)(1 - Sum<float, Plain<float>>(left, right, format.Dimensions, squares: false)),
-            FloatKernel.Squares32 => (double)Sum<float, Plain<float>>(left, right, format.Dimensions, squares: true),
+            FloatDistanceKind.Product32 => (double)(1 - Sum<float, UnconvertedComponents<float>>(left, right, format.Dimensions, squares: false)),
+            FloatDistanceKind.Squares32 => (double)Sum<float, UnconvertedComponents<float>>(left, right, format.Dimensions, squares: true),
             _ => OfOtherWidth(format, left, right),
         };
         return double.IsFinite(distance) ? distance : double.PositiveInfinity;
@@ -52,19 +52,19 @@ internal static unsafe class FloatDistances
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private static double OfOtherWidth(VectorFormat format, byte* left, byte* right) => format.Kernel switch
     {
-        FloatKernel.Product64 => 1 - Sum<double, Plain<double>>(left, right, format.Dimensions, squares: false),
-        FloatKernel.Squares64 => Sum<double, Plain<double>>(left, right, format.Dimensions, squares: true),
-        FloatKernel.Product16 => (double)(1 - SumOfHalves(left, right, format.Dimensions, squares: false)),
+        FloatDistanceKind.Product64 => 1 - Sum<double, UnconvertedComponents<double>>(left, right, format.Dimensions, squares: false),
+        FloatDistanceKind.Squares64 => Sum<double, UnconvertedComponents<double>>(left, right, format.Dimensions, squares: true),
+        FloatDistanceKind.Product16 => (double)(1 - SumOfHalves(left, right, format.Dimensions, squares: false)),
         _ => (double)SumOfHalves(left, right, format.Dimensions, squares: true),
     };
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    private static float SumOfHalves(byte* left, byte* right, nint length, bool squares) => Sum<float, Halves>(left, right, length, squares);
+    private static float SumOfHalves(byte* left, byte* right, nint length, bool squares) => Sum<float, HalfPrecisionComponents>(left, right, length, squares);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static T Sum<T, TComponents>(byte* left, byte* right, nint length, bool squares)
         where T : unmanaged, INumber<T>
-        where TComponents : struct, IComponents<T>
+        where TComponents : struct, IVectorComponentReader<T>
     {
         var sum = T.Zero;
         nint index = 0;
@@ -113,7 +113,7 @@ internal static unsafe class FloatDistances
             : Vector256.FusedMultiplyAdd(x.AsSingle(), y.AsSingle(), sums.AsSingle()).As<float, T>();
     }
 
-    private readonly struct Plain<T> : IComponents<T>
+    private readonly struct UnconvertedComponents<T> : IVectorComponentReader<T>
         where T : unmanaged
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -123,7 +123,7 @@ internal static unsafe class FloatDistances
         public static Vector256<T> From(byte* vector, nint index) => Vector256.Load((T*)vector + index);
     }
 
-    private readonly struct Halves : IComponents<float>
+    private readonly struct HalfPrecisionComponents : IVectorComponentReader<float>
     {
         // The mask of a half's exponent at a float's exponent position, and the constant that converts between the two.
         private const int Exponent = 31 << 23;

@@ -82,7 +82,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         Append(node);
         for (var layer = top; layer >= 0; layer--)
         {
-            var nearest = search.InLayer(graph, node, start, layer, Math.Max(ef, graph->RoomIn(1)), default(AnyNode), long.MaxValue);
+            var nearest = search.InLayer(graph, node, start, layer, Math.Max(ef, graph->RoomIn(1)), default(AcceptAllNodesFilter), long.MaxValue);
             start = graph->Nodes[GraphCandidate.IdOf(nearest[0])];
             new LayerLinker(graph, layer).Link(node, nearest, graph->RoomIn(0));
         }

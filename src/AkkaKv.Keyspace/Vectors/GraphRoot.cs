@@ -43,7 +43,7 @@ internal unsafe struct GraphRoot
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly float Distance(GraphNode* left, GraphNode* right) =>
-        Distances.Between(Format, left->Vector, left->Scale.Range, right->Vector, right->Scale.Range);
+        CosineDistances.Between(Format, left->Vector, left->Scale.Range, right->Vector, right->Scale.Range);
 
     public readonly Span<byte> VectorOf(GraphNode* node) => new(node->Vector, Format.Bytes);
 

@@ -9,7 +9,7 @@ internal unsafe interface INodeFilter
 }
 
 /// <summary>Accepts every node.</summary>
-internal readonly unsafe struct AnyNode : INodeFilter
+internal readonly unsafe struct AcceptAllNodesFilter : INodeFilter
 {
     public bool Accepts(GraphNode* node) => true;
 }
@@ -84,7 +84,7 @@ internal sealed unsafe class GraphSearch
         var node = graph->Entry;
         for (int above = node->Level; above > layer; above--)
         {
-            node = graph->Nodes[GraphCandidate.IdOf(InLayer(graph, query, node, above, 1, default(AnyNode), long.MaxValue)[0])];
+            node = graph->Nodes[GraphCandidate.IdOf(InLayer(graph, query, node, above, 1, default(AcceptAllNodesFilter), long.MaxValue)[0])];
         }
 
         return node;

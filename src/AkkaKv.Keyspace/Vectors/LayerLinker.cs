@@ -78,7 +78,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
 
             var search = GraphSearch.Current;
             var start = orphan->Links(layer).Count > 0 ? orphan : search.Descend(graph, orphan, layer);
-            Link(orphan, search.InLayer(graph, orphan, start, layer, RepairEf, default(AnyNode), long.MaxValue), int.MaxValue);
+            Link(orphan, search.InLayer(graph, orphan, start, layer, RepairEf, default(AcceptAllNodesFilter), long.MaxValue), int.MaxValue);
         }
     }
 

@@ -13,7 +13,7 @@ internal readonly record struct VectorScale(float Norm, float Range);
 /// <param name="Dimensions">The number of components of each vector.</param>
 /// <param name="Quantization">How each vector component is stored.</param>
 /// <param name="Kernel">The component type and distance of a search index's vector field, which encodes its vectors itself; None for a vector set.</param>
-internal readonly record struct VectorFormat(int Dimensions, Quantization Quantization, FloatKernel Kernel = FloatKernel.None)
+internal readonly record struct VectorFormat(int Dimensions, Quantization Quantization, FloatDistanceKind Kernel = FloatDistanceKind.None)
 {
     /// <summary>The largest magnitude of a <see cref="Quantization.Q8"/> component.</summary>
     public const float Q8Max = 127;
@@ -70,7 +70,7 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
         }
     }
 
-    /// <summary>Whether bytes from outside are a stored vector. <see cref="Distances"/> relies on a Q8 component never being -128.</summary>
+    /// <summary>Whether bytes from outside are a stored vector. <see cref="CosineDistances"/> relies on a Q8 component never being -128.</summary>
     public bool Accepts(ReadOnlySpan<byte> stored) => stored.Length == Bytes && (Quantization != Quantization.Q8 || !stored.Contains((byte)0x80));
 
     /// <summary>Computes a vector's norm, summing the squares in groups of four as Redis does. A zero vector gets the norm 1, which leaves it unchanged.</summary>

@@ -32,7 +32,7 @@ internal sealed class DisconnectReadAhead
         _owner = owner;
         _receive.Completed += (_, _) =>
         {
-            if (Take(EventArgsIo.Result(_receive)))
+            if (Take(AsyncEventArgsSocketIo.Result(_receive)))
             {
                 ReceiveOn();
             }
@@ -107,7 +107,7 @@ internal sealed class DisconnectReadAhead
                 return;
             }
         }
-        while (Take(EventArgsIo.Result(_receive)));
+        while (Take(AsyncEventArgsSocketIo.Result(_receive)));
     }
 
     /// <summary>Records the result of a receive; true if another one is to follow.</summary>

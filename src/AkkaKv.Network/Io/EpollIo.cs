@@ -7,7 +7,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Network.Io;
 
 /// <summary>
-/// Socket I/O through an <see cref="EpollLoop"/>, on Linux. Unlike <see cref="EventArgsIo"/> it needs no extra empty read after each receive, and an idle
+/// Socket I/O through an <see cref="EpollLoop"/>, on Linux. Unlike <see cref="AsyncEventArgsSocketIo"/> it needs no extra empty read after each receive, and an idle
 /// connection holds no buffer.
 /// </summary>
 /// <remarks>
@@ -295,7 +295,7 @@ internal sealed unsafe class EpollIo : SocketIo
             }
         }
 
-        var message = new LinuxCalls.Message { Runs = runs, RunCount = (nuint)count };
+        var message = new LinuxCalls.MessageHeader { Runs = runs, RunCount = (nuint)count };
         return LinuxCalls.Send(descriptor, &message, LinuxCalls.AtOnce);
     }
 }

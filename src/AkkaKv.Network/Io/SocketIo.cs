@@ -32,7 +32,7 @@ internal abstract class SocketIo
     /// <param name="isOutgoing">Whether the socket is an outgoing connection. .NET already watches outgoing sockets, so a second watch would only add cost.</param>
     /// <param name="thread">The socket thread that should serve the socket; see <see cref="ConnectedSocket.PreferredThread"/>.</param>
     public static SocketIo Over(Socket socket, ISocketIoOwner owner, bool isOutgoing, int? thread = null) =>
-        LinuxCalls.AreSupported && !IsPortable && !isOutgoing ? new EpollIo(socket, owner, thread) : new EventArgsIo(socket, owner);
+        LinuxCalls.AreSupported && !IsPortable && !isOutgoing ? new EpollIo(socket, owner, thread) : new AsyncEventArgsSocketIo(socket, owner);
 
     /// <summary>
     /// Whether everything that has arrived is received, so that the connection has to <see cref="TryWait"/> before it receives again. Always false where a

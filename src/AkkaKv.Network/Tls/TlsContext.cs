@@ -14,7 +14,7 @@ public sealed class TlsContext
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
     private readonly Lock _changing = new();
-    private volatile State _state;
+    private volatile LoadedTlsState _state;
 
     /// <summary>Loads the files that the settings name.</summary>
     /// <exception cref="TlsFailure">A certificate, key or other TLS setting cannot be loaded.</exception>
@@ -183,7 +183,7 @@ public sealed class TlsContext
 
     private static X509Certificate2? Earliest(IEnumerable<X509Certificate2> certificates) => certificates.MinBy(certificate => certificate.NotAfter);
 
-    private static State LoadFromDisk(TlsSettings settings)
+    private static LoadedTlsState LoadFromDisk(TlsSettings settings)
     {
         var hasPipe = false;
         var state = Load(settings, new TlsFiles(Read, Directory.EnumerateFiles));
@@ -197,14 +197,14 @@ public sealed class TlsContext
         }
     }
 
-    private static State Load(TlsSettings settings, TlsFiles files)
+    private static LoadedTlsState Load(TlsSettings settings, TlsFiles files)
     {
         var versions = TlsProtocols.Versions(settings.Protocols);
         var suites = TlsProtocols.Suites(settings.Ciphers, settings.CipherSuites);
         var credentials = new TlsCredentialLoader(settings, files).Load();
         if (credentials.Server is null)
         {
-            return new State(settings, credentials, suites, null);
+            return new LoadedTlsState(settings, credentials, suites, null);
         }
 
         if (settings.AuthClients != TlsClientAuth.No && credentials.Authorities.Count == 0)
@@ -232,7 +232,7 @@ public sealed class TlsContext
 
         // Clients that resume a session do not send their intermediate certificates again. Those are usually ours, too.
         server.CertificateChainPolicy.ExtraStore.AddRange(credentials.ServerChain[1..]);
-        return new State(settings, credentials, suites, server);
+        return new LoadedTlsState(settings, credentials, suites, server);
     }
 
     /// <summary>Trusts only the configured authorities, not the system's, and downloads nothing during a handshake.</summary>
@@ -270,6 +270,6 @@ public sealed class TlsContext
     private static string Explain(X509Chain? chain) =>
         $"the certificate is not trusted: {string.Join(' ', chain?.ChainStatus.Select(status => status.StatusInformation.Trim()).Distinct() ?? [])}";
 
-    private sealed record State(
+    private sealed record LoadedTlsState(
         TlsSettings Settings, TlsCredentials Credentials, CipherSuitesPolicy? Suites, SslServerAuthenticationOptions? Server, bool HasPipe = false);
 }

@@ -33,7 +33,7 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     public string ClusterId { get; init; } = "";
 
     /// <summary>A data node's record of the slot map; null from other roles and from earlier versions.</summary>
-    public DataNodeEvidence? Witness { get; init; }
+    public ClusterHistoryEvidence? Witness { get; init; }
 
     /// <summary>Set by a data node that has just started, to request <see cref="SettingsUpdate"/> from another data node. The request is a field rather than a message because earlier versions ignore unknown fields.</summary>
     public bool AsksForSettings { get; init; }
@@ -42,8 +42,8 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     public string Zone { get; init; } = "";
 
     /// <summary><see cref="Witness"/>, with a data node of an earlier version treated as having recorded no slot map.</summary>
-    internal DataNodeEvidence? EffectiveWitness =>
-        Witness ?? (Roles.Contains(RoleNames.Data) ? new DataNodeEvidence(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
+    internal ClusterHistoryEvidence? EffectiveWitness =>
+        Witness ?? (Roles.Contains(RoleNames.Data) ? new ClusterHistoryEvidence(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }
 
 /// <summary>A master's answer to <see cref="NodeAnnouncement.AsksForSettings"/>.</summary>

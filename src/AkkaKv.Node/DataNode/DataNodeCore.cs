@@ -31,7 +31,7 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
         var keyspace = context.Shell.Keyspace;
         if (_fence is not null)
         {
-            _fence.RightChanged += () => keyspace.Post(CheckFence.Instance);
+            _fence.RightChanged += () => keyspace.Post(RecheckWriteLease.Instance);
         }
     }
 
@@ -115,10 +115,10 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
             case KeyspaceCron:
                 Cron();
                 break;
-            case ContinueWork:
+            case ContinueBackgroundWork:
                 _engine.Housekeeping.ContinueWork(_turn.NowMs);
                 break;
-            case CheckFence:
+            case RecheckWriteLease:
                 // Nothing to do: every turn begins by checking the write lease.
                 break;
             case MasterNotice heard:
@@ -139,7 +139,7 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
             case ReleaseAssignment request:
                 _context.Shell.Sender.Post(new ReleaseAssignmentResult(TryReleaseAssignment(request)));
                 break;
-            case HasSuccessor:
+            case HasSuccessorQuery:
                 _context.Shell.Sender.Post(!_parts.Stop.IsStopped && _replication.HasSuccessor);
                 break;
             case PrepareStop request:
@@ -181,7 +181,7 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
         {
             // The write fence must have the new slot map version before the requests that waited for that version resume.
             _fence.SlotMapKnown = view.Map!.Version;
-            _context.Shell.Keyspace.Post(CheckFence.Instance);
+            _context.Shell.Keyspace.Post(RecheckWriteLease.Instance);
         }
 
         _engine.Slots.Learn(view, _engine.Server.TimestampNanoseconds / 1_000_000, _turn.NowMs);
@@ -214,8 +214,8 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
         }
     }
 
-    private sealed class CheckFence
+    private sealed class RecheckWriteLease
     {
-        public static readonly CheckFence Instance = new();
+        public static readonly RecheckWriteLease Instance = new();
     }
 }

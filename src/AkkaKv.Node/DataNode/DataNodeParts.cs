@@ -38,18 +38,18 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
         if (settings.HasShards)
         {
             var cluster = Engine.Cluster = InitialClusterState.Of(settings, machine.Clock.UnixMs());
-            Mover = new SlotMover(new MoveHost(context, Engine, Replication, Streams));
+            Mover = new SlotMover(new SlotMoveServices(context, Engine, Replication, Streams));
             Bootstrap = new BootstrapExchange(machine, cluster, Replication, context.Shell, log);
         }
 
         Turn = new KeyspaceTurn(Engine, Aof.Commits, setup.Fence, machine);
-        Checkpoints = new Checkpoints(context, Engine, Replication, Aof.Commits);
+        Checkpoints = new CheckpointCommand(context, Engine, Replication, Aof.Commits);
         Startup = new StartupLoad(saving, Persistence, Aof, settings, Replication, OnLoaded);
-        Role = new RoleChanges(context, Replication, Startup, server);
-        Status = new StatusReports(context, Engine, Replication);
+        Role = new RoleChangeHandler(context, Replication, Startup, server);
+        Status = new StatusReporter(context, Engine, Replication);
         Publishing = new ClusterPublishing(context, Engine);
         Passwords = new NodePasswords(context, Engine);
-        Settings = new SettingChanges(context, Passwords, Turn, new TlsParameters(setup.Tls), Replication, Persistence, Aof, Status);
+        Settings = new SettingChangeHandler(context, Passwords, Turn, new TlsParameters(setup.Tls), Replication, Persistence, Aof, Status);
         Stop = new DataNodeStop(context, Engine, Replication, Persistence, Aof, Startup);
     }
 
@@ -71,19 +71,19 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
 
     public KeyspaceTurn Turn { get; }
 
-    public Checkpoints Checkpoints { get; }
+    public CheckpointCommand Checkpoints { get; }
 
     public StartupLoad Startup { get; }
 
-    public RoleChanges Role { get; }
+    public RoleChangeHandler Role { get; }
 
-    public StatusReports Status { get; }
+    public StatusReporter Status { get; }
 
     public ClusterPublishing Publishing { get; }
 
     public NodePasswords Passwords { get; }
 
-    public SettingChanges Settings { get; }
+    public SettingChangeHandler Settings { get; }
 
     public DataNodeStop Stop { get; }
 

@@ -49,7 +49,7 @@ internal sealed class DataNodeStop(
         return null;
     }
 
-    /// <summary>Stops the node unless its data cannot be saved, and posts a <see cref="StopAnswer"/> to the requester.</summary>
+    /// <summary>Stops the node unless its data cannot be saved, and posts a <see cref="PrepareStopResult"/> to the requester.</summary>
     public void Prepare(PrepareStop request, IMailbox asker)
     {
         if (MustWait(request))
@@ -58,7 +58,7 @@ internal sealed class DataNodeStop(
         }
         else
         {
-            AnswerAfterReplicas(new StopAnswer(Stop(request)), asker);
+            AnswerAfterReplicas(new PrepareStopResult(Stop(request)), asker);
         }
     }
 
@@ -147,7 +147,7 @@ internal sealed class DataNodeStop(
     /// <summary>
     /// As in Redis (<c>shutdown-timeout</c>), a master waits for its replicas: one of them is the next master, and should have every acknowledged write.
     /// </summary>
-    private void AnswerAfterReplicas(StopAnswer answer, IMailbox asker)
+    private void AnswerAfterReplicas(PrepareStopResult answer, IMailbox asker)
     {
         if (IsStopped && replication.HasLaggingReplica)
         {

@@ -3,19 +3,19 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>Asks the keyspace actor to answer <c>Done</c> when its data are loaded, or why they cannot be.</summary>
-internal sealed class AwaitData
+internal sealed class AwaitDataLoaded
 {
-    public static readonly AwaitData Instance = new();
+    public static readonly AwaitDataLoaded Instance = new();
 }
 
 /// <summary>Asks the keyspace actor whether it is a master that could hand over its role to a replica; answered with true or false.</summary>
-internal sealed class HasSuccessor
+internal sealed class HasSuccessorQuery
 {
-    public static readonly HasSuccessor Instance = new();
+    public static readonly HasSuccessorQuery Instance = new();
 }
 
 /// <summary>
-/// Asks the keyspace to prepare for shutdown: it saves its data if so configured, stops executing client requests, and answers <see cref="StopAnswer"/>.
+/// Asks the keyspace to prepare for shutdown: it saves its data if so configured, stops executing client requests, and answers <see cref="PrepareStopResult"/>.
 /// </summary>
 /// <param name="IsForced">Whether to stop even if the data cannot be saved. If false, the keyspace keeps serving in that case.</param>
 /// <param name="IsInterrupt">Whether the signal was SIGINT rather than SIGTERM. Ignored for a forced stop.</param>
@@ -26,7 +26,7 @@ internal sealed record PrepareStop(bool IsForced, bool IsInterrupt = false)
 
 /// <summary>Answers <see cref="PrepareStop"/>.</summary>
 /// <param name="Unsaved">Why data would be lost if the process ended now; null if none would.</param>
-internal sealed record StopAnswer(string? Unsaved);
+internal sealed record PrepareStopResult(string? Unsaved);
 
 /// <summary>Asks the node to give up its shard assignment. Answered with a <see cref="ReleaseAssignmentResult"/>.</summary>
 /// <param name="IsByOperator">Whether an operator requested the release of the shard assignment. Otherwise a sentinel did, which may not know yet that the shard has received slots.</param>
@@ -44,7 +44,7 @@ internal sealed class KeyspaceCron
 }
 
 /// <summary>Resumes the engine's unfinished background work, after the messages already in the mailbox.</summary>
-internal sealed class ContinueWork
+internal sealed class ContinueBackgroundWork
 {
-    public static readonly ContinueWork Instance = new();
+    public static readonly ContinueBackgroundWork Instance = new();
 }

@@ -13,7 +13,7 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
 
     private readonly List<ClientConnection> _withOutput = [];
     private readonly IClock _clock = machine.Clock;
-    private readonly TurnClock _duration = new(engine, machine.Clock, machine.Process);
+    private readonly KeyspaceTurnTimer _duration = new(engine, machine.Clock, machine.Process);
     private ClockJumpDetector _comparison;
     private long _timeReadAtNanoseconds;
     private long _changesAtBegin;

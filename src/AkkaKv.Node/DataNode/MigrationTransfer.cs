@@ -81,11 +81,11 @@ internal static class MigrationTransfer
 
     private static MigrationResult ResultOf(RespOutcome outcome) => outcome switch
     {
-        { Stage: CallStage.Answered } => new(Lines(outcome), MigrationFailure.None),
-        { Stage: CallStage.Receiving } => new(Lines(outcome), MigrationFailure.Reading),
+        { Stage: RespCallStage.Answered } => new(Lines(outcome), MigrationFailure.None),
+        { Stage: RespCallStage.Receiving } => new(Lines(outcome), MigrationFailure.Reading),
 
         // Redis notices a refused connection only when it writes.
-        { Stage: CallStage.Sending }
+        { Stage: RespCallStage.Sending }
             or
         {
             Error: SocketException

@@ -116,7 +116,7 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public void ServeWhileBusy() => desk.Serve(parts.Turn);
 
     /// <inheritdoc/>
-    public void RequestTurn() => context.Shell.Keyspace.Post(ContinueWork.Instance);
+    public void RequestTurn() => context.Shell.Keyspace.Post(ContinueBackgroundWork.Instance);
 
     /// <inheritdoc/>
     public void FreeInBackground(IDisposable memory) => context.Machine.Workers.Run(memory.Dispose);
@@ -163,8 +163,8 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
         context.Shell.Placement.Post(new OperatorAssignment(new ShardAssignmentNotice(shardName, nodes)));
 
     /// <inheritdoc/>
-    public void ForwardToSuccessor(SuccessorRequest late) =>
-        LateRequestTransfer.Begin(context.Machine, late, replication.Upstream!, replication.Credentials, replication.OutgoingTls, context.Shell.Keyspace);
+    public void ForwardToSuccessor(ForwardedClientRequest late) =>
+        LateRequestForwarder.Begin(context.Machine, late, replication.Upstream!, replication.Credentials, replication.OutgoingTls, context.Shell.Keyspace);
 
     /// <inheritdoc/>
     public bool BeginMigration(Migration migration)

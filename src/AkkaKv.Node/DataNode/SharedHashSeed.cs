@@ -15,7 +15,7 @@ internal static class SharedHashSeed
     private const int Iterations = 100_000;
 
     /// <summary>The last derived hash seed. It is cached because the derivation takes tens of milliseconds and a node restarts in the same process whenever its shard changes.</summary>
-    private static Derivation? _last;
+    private static DerivedHashSeed? _last;
 
     /// <summary>Returns the cluster-wide hash seed for new data.</summary>
     public static ulong Of(ClusterSettings cluster)
@@ -28,8 +28,8 @@ internal static class SharedHashSeed
 
         var bytes = Rfc2898DeriveBytes.Pbkdf2(
             secret, Encoding.UTF8.GetBytes($"hash seed of {cluster.Name}"), Iterations, HashAlgorithmName.SHA256, sizeof(ulong));
-        return (_last = new Derivation(secret, cluster.Name, BinaryPrimitives.ReadUInt64BigEndian(bytes))).Seed;
+        return (_last = new DerivedHashSeed(secret, cluster.Name, BinaryPrimitives.ReadUInt64BigEndian(bytes))).Seed;
     }
 
-    private sealed record Derivation(string Secret, string Name, ulong Seed);
+    private sealed record DerivedHashSeed(string Secret, string Name, ulong Seed);
 }

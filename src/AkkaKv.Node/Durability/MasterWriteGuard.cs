@@ -14,14 +14,14 @@ namespace AkkaKv.Node.Durability;
 /// <param name="dropReplicas">Disconnects the replicas; see <see cref="ShardQuorum.GetWriteRight"/>.</param>
 internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Func<CommandEngine> engine, Action dropReplicas)
 {
-    private WriteRight _right;
+    private MasterWritePermission _right;
     private bool _hasChanged;
 
     /// <summary>Whether the node may execute writes now.</summary>
-    public bool IsGranted => _right == WriteRight.Granted;
+    public bool IsGranted => _right == MasterWritePermission.Granted;
 
     /// <summary>Whether the node refuses writes now.</summary>
-    public bool IsRefused => _right == WriteRight.Refused;
+    public bool IsRefused => _right == MasterWritePermission.Refused;
 
     /// <summary>Called when the node has become a master or a replica, which voids any earlier lease.</summary>
     public void RoleChanged(bool isMaster)
@@ -43,7 +43,7 @@ internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Fu
             return;
         }
 
-        var right = isReplica ? WriteRight.Granted : quorum.GetWriteRight(fence.GetWriteRight(), isReady, dropReplicas);
+        var right = isReplica ? MasterWritePermission.Granted : quorum.GetWriteRight(fence.GetWriteRight(), isReady, dropReplicas);
         if (quorum.IsOn)
         {
             ShowQuorum(fence, right, isReplica);
@@ -56,7 +56,7 @@ internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Fu
 
         _right = right;
         _hasChanged = true;
-        engine().Pause.AwaitsLease = right == WriteRight.Awaited;
+        engine().Pause.AwaitsLease = right == MasterWritePermission.Awaited;
     }
 
     /// <summary>Whether the right to write has changed since the last call.</summary>
@@ -68,11 +68,11 @@ internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Fu
     }
 
     /// <summary>With a quorum, reads need the lease too, and writes need a majority of the members to be present.</summary>
-    private void ShowQuorum(WriteFence lease, WriteRight right, bool isReplica)
+    private void ShowQuorum(WriteFence lease, MasterWritePermission right, bool isReplica)
     {
         var access = engine().Shard;
-        access.ReadsWait = right == WriteRight.Awaited;
-        access.Refusal = right != WriteRight.Refused ? null : lease.Holds() ? quorum.Refusal : QuorumAccessState.NoLease;
+        access.ReadsWait = right == MasterWritePermission.Awaited;
+        access.Refusal = right != MasterWritePermission.Refused ? null : lease.Holds() ? quorum.Refusal : QuorumAccessState.NoLease;
         access.WriteRefusal = !isReplica && quorum.LacksMajority ? QuorumAccessState.NoMajority : null;
     }
 }

@@ -12,8 +12,8 @@ internal sealed class MemberDiagnostics
     /// <summary>How long a quorum member counts as connected after its last request. A member whose PSYNC is refused retries well within this time.</summary>
     private const long ConnectedForMs = 5_000;
 
-    private readonly Dictionary<string, Member> _byName = new(StringComparer.Ordinal);
-    private readonly Dictionary<long, Member> _byConnection = [];
+    private readonly Dictionary<string, QuorumMemberRecord> _byName = new(StringComparer.Ordinal);
+    private readonly Dictionary<long, QuorumMemberRecord> _byConnection = [];
 
     /// <summary>
     /// Records a member's request for the stream. If the member claims to have lost nothing but is behind the offset that it confirmed earlier, returns that
@@ -22,7 +22,7 @@ internal sealed class MemberDiagnostics
     public long? RecordRequest(QuorumMemberHello statement, long nowMs)
     {
         var confirmed = _byName.GetValueOrDefault(statement.Name)?.Confirmed;
-        _byName[statement.Name] = new Member(statement.IsWhole, nowMs);
+        _byName[statement.Name] = new QuorumMemberRecord(statement.IsWhole, nowMs);
         return statement.IsWhole && statement.Position.Offset < confirmed ? confirmed : null;
     }
 
@@ -79,7 +79,7 @@ internal sealed class MemberDiagnostics
     private bool IsConnected(string name, long nowMs) =>
         _byName.TryGetValue(name, out var member) && (nowMs - member.HeardAt < ConnectedForMs || _byConnection.ContainsValue(member));
 
-    private sealed class Member(bool isWhole, long heardAt)
+    private sealed class QuorumMemberRecord(bool isWhole, long heardAt)
     {
         public bool IsWhole { get; } = isWhole;
 

@@ -40,7 +40,7 @@ internal sealed class MemberStateJournal(
     private volatile bool _isBlocked;
     private volatile bool _hasEnded;
 
-    private enum Change
+    private enum MemberStateChangeKind
     {
         /// <summary>The node has a newer quorum mark or replication id, so quorum.json is out of date until it is rewritten.</summary>
         Advances,
@@ -112,7 +112,7 @@ internal sealed class MemberStateJournal(
         }
 
         CaptureMemberState(verdict.KeepsHistory ? verdict.MemberState!.MarkedAt : history.Offset);
-        Write(Change.Weakens);
+        Write(MemberStateChangeKind.Weakens);
     }
 
     /// <summary>Records the durability level. Must be called before the node confirms any write at that level.</summary>
@@ -152,7 +152,7 @@ internal sealed class MemberStateJournal(
             return;
         }
 
-        var change = by < _keptBy ? Change.Weakens : Change.Strengthens;
+        var change = by < _keptBy ? MemberStateChangeKind.Weakens : MemberStateChangeKind.Strengthens;
         _keptBy = by;
         Write(change);
     }
@@ -175,7 +175,7 @@ internal sealed class MemberStateJournal(
         _earlier.Clear();
         (_keptBy, _keptUntil, _upgrade, _end) = (DurabilityLevel.Memory, 0, null, null);
         CaptureMemberState(history.Offset);
-        Write(Change.Weakens);
+        Write(MemberStateChangeKind.Weakens);
     }
 
     /// <summary>Records a clean shutdown, after the node's final save.</summary>
@@ -188,7 +188,7 @@ internal sealed class MemberStateJournal(
 
         _hasEnded = true;
         _end = (history.Offset, streamDatabase);
-        Write(Change.Strengthens);
+        Write(MemberStateChangeKind.Strengthens);
     }
 
     /// <summary>Retries a failed write of quorum.json; call periodically.</summary>
@@ -200,7 +200,7 @@ internal sealed class MemberStateJournal(
         }
 
         _retriedAt = nowMs;
-        Write(_isBlocked ? Change.Weakens : Change.Strengthens);
+        Write(_isBlocked ? MemberStateChangeKind.Weakens : MemberStateChangeKind.Strengthens);
     }
 
     private void Advance(long markedAt, long settlesAt)
@@ -218,7 +218,7 @@ internal sealed class MemberStateJournal(
         _earlier.Add(former);
         _settlesAt = settlesAt;
         CaptureMemberState(markedAt);
-        Write(Change.Advances);
+        Write(MemberStateChangeKind.Advances);
     }
 
     private void CaptureMemberState(long markedAt)
@@ -227,7 +227,7 @@ internal sealed class MemberStateJournal(
         _current = new MemberStateAtMark(standing.Epoch, standing.Members, standing.IsWhole, history.Id.ToString(), markedAt);
     }
 
-    private void Write(Change change)
+    private void Write(MemberStateChangeKind change)
     {
         var (epoch, members, isWhole, id, markedAt) = _current!;
         var memory = new QuorumFileContent(
@@ -235,14 +235,14 @@ internal sealed class MemberStateJournal(
             [.. _earlier]);
 
         // Skip the fsync if the file on the disk already makes no claim after a loss of power, so that a failover does not wait for it.
-        var isDurable = change != Change.Advances || _keptBy == DurabilityLevel.Disk || _end is not null || _problem is not null;
+        var isDurable = change != MemberStateChangeKind.Advances || _keptBy == DurabilityLevel.Disk || _end is not null || _problem is not null;
         try
         {
             file.Write(memory, isDurable);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Failed(DurableFiles.Reason(e), isStillTrue: change == Change.Strengthens && !_isBlocked);
+            Failed(DurableFiles.Reason(e), isStillTrue: change == MemberStateChangeKind.Strengthens && !_isBlocked);
             return;
         }
 

@@ -222,28 +222,28 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <param name="byLease">The write right according to the lease alone.</param>
     /// <param name="isReady">Whether the node has its data, and is known to be the master.</param>
     /// <param name="dropReplicas">Disconnects the replicas. Those that attached before this lease must reconnect.</param>
-    public WriteRight GetWriteRight(WriteRight byLease, bool isReady, Action dropReplicas)
+    public MasterWritePermission GetWriteRight(MasterWritePermission byLease, bool isReady, Action dropReplicas)
     {
         var right = CheckLease(byLease, isReady, dropReplicas);
-        ServesByLease = _leadership is not null && right == WriteRight.Granted;
+        ServesByLease = _leadership is not null && right == MasterWritePermission.Granted;
         return right;
     }
 
-    private WriteRight CheckLease(WriteRight byLease, bool isReady, Action dropReplicas)
+    private MasterWritePermission CheckLease(MasterWritePermission byLease, bool isReady, Action dropReplicas)
     {
-        if (_leadership is not { } leadership || byLease != WriteRight.Granted)
+        if (_leadership is not { } leadership || byLease != MasterWritePermission.Granted)
         {
             return byLease;
         }
 
         if (IsBlocked)
         {
-            return WriteRight.Refused;
+            return MasterWritePermission.Refused;
         }
 
         if (!isReady || _fence?.Quorum is not { } lease)
         {
-            return WriteRight.Awaited;
+            return MasterWritePermission.Awaited;
         }
 
         if (lease != _lease)
@@ -263,10 +263,10 @@ internal sealed class ShardQuorum : IReplyQuorum
         if (leadership.IsMarked)
         {
             _unmarkedSince = null;
-            return WriteRight.Granted;
+            return MasterWritePermission.Granted;
         }
 
-        return Now - (_unmarkedSince ??= Now) < FirstMarkWaitMs ? WriteRight.Awaited : WriteRight.Refused;
+        return Now - (_unmarkedSince ??= Now) < FirstMarkWaitMs ? MasterWritePermission.Awaited : MasterWritePermission.Refused;
     }
 
     /// <summary>Whether too few quorum members are present to commit new writes.</summary>

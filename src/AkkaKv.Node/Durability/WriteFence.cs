@@ -139,8 +139,8 @@ internal sealed class WriteFence(IClock clock)
     }
 
     /// <summary>Whether writes are executed, delayed or refused at this moment.</summary>
-    public WriteRight GetWriteRight() =>
-        Holds() ? WriteRight.Granted : clock.LeaseMs < Volatile.Read(ref _refusesFrom) ? WriteRight.Awaited : WriteRight.Refused;
+    public MasterWritePermission GetWriteRight() =>
+        Holds() ? MasterWritePermission.Granted : clock.LeaseMs < Volatile.Read(ref _refusesFrom) ? MasterWritePermission.Awaited : MasterWritePermission.Refused;
 
     /// <summary>How long the lease lasts if it is not renewed, milliseconds.</summary>
     public long RemainingMs() => Math.Max(0, Math.Max(0, Volatile.Read(ref _heldUntil)) - clock.LeaseMs);

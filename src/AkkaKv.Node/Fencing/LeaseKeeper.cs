@@ -16,7 +16,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
     private int _term;
     private bool _isDirect;
     private long? _firstAwaitedSince;
-    private WriteRight _right = WriteRight.Granted;
+    private MasterWritePermission _right = MasterWritePermission.Granted;
 
     private long Now => machine.Clock.LeaseMs;
 
@@ -54,7 +54,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
         }
 
         _term = reign.Term;
-        _right = WriteRight.Granted;
+        _right = MasterWritePermission.Granted;
         _lease = null;
         _successor.End();
         if (!reign.IsMaster)
@@ -141,7 +141,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
         var isNews = quorum != fence.Quorum;
         fence.Renew(_term, lease.HeldUntil, lease.RefusesFrom, lease.CountGrants(now), quorum, lease.SlotMap);
         var right = fence.GetWriteRight();
-        if (right == WriteRight.Granted && _firstAwaitedSince is { } since)
+        if (right == MasterWritePermission.Granted && _firstAwaitedSince is { } since)
         {
             _firstAwaitedSince = null;
             log.Info("This master got its first lease from a majority of the sentinels {0} ms after it became the master", now - since);
@@ -156,11 +156,11 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
         {
             log.Debug("The lease has epoch {0}", quorum?.Epoch ?? 0);
         }
-        else if (right == WriteRight.Refused)
+        else if (right == MasterWritePermission.Refused)
         {
             log.Warning("No majority of the sentinels grants this master a lease: writes are refused. Check the sentinels and the network to them");
         }
-        else if (_right == WriteRight.Refused && right == WriteRight.Granted)
+        else if (_right == MasterWritePermission.Refused && right == MasterWritePermission.Granted)
         {
             log.Info("A majority of the sentinels has granted this master a lease: writes are accepted again");
         }

@@ -29,7 +29,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     private const int GatheredBytesMax = 15 * 1024;
 
     private readonly RequestParser _parser = new();
-    private LargeValue? _large;
+    private LargeValueReceiveBuffer? _large;
     private int _baton;
     private bool _isFirstBatch = true;
 
@@ -49,7 +49,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     protected string? ProtocolError { get; private set; }
 
     /// <summary>A large argument of the next or the current batch, received into memory that the store may keep as the value.</summary>
-    protected LargeValue? Large => _large;
+    protected LargeValueReceiveBuffer? Large => _large;
 
     /// <summary>Parses the unread input and posts its complete requests. Returns whether the caller is to receive more.</summary>
     protected bool ReadBatch(CommandEngine engine, ClientSession session)
@@ -178,7 +178,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     private bool TakeLarge(CommandEngine engine)
     {
         var length = _parser.AwaitedLength;
-        if (length < LargeValue.LengthMin || InputEnd - InputStart < LargePrefixBytesMin || !_parser.MayReceiveElsewhere)
+        if (length < LargeValueReceiveBuffer.LengthMin || InputEnd - InputStart < LargePrefixBytesMin || !_parser.MayReceiveElsewhere)
         {
             return true;
         }

@@ -50,7 +50,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     public string? UnixAddress { get; init; }
 
     /// <summary>The condition that the running batch's replies wait for.</summary>
-    public ReplyWait NextReply { get; set; }
+    public ReplyWaitCondition NextReply { get; set; }
 
     /// <summary>Raised on the sending thread when the send queue becomes empty, so that a stream can queue its next part.</summary>
     public event Action? Drained;
@@ -152,7 +152,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         {
             // Thousands of clients may wait for one fsync or acknowledgement, and only a few receive buffers are pooled.
             ReleaseInput();
-            held.Then = HeldReplies.AfterSend.Receive;
+            held.Then = HeldReplies.StepAfterSend.Receive;
             return;
         }
 
@@ -193,7 +193,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         SendOutput(isAfterWrite, isAboutData);
         if (_held is { IsWaiting: true } held)
         {
-            held.Then = HeldReplies.AfterSend.Close;
+            held.Then = HeldReplies.StepAfterSend.Close;
         }
         else
         {
@@ -269,14 +269,14 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         SendGuarded(held.Output);
 
         // Output written while the earlier replies were held may have to be held too.
-        if (then == HeldReplies.AfterSend.Close)
+        if (then == HeldReplies.StepAfterSend.Close)
         {
             SendAndClose(isAfterWrite: true, isAboutData: true);
             return;
         }
 
         SendOutput(isAfterWrite: true, isAboutData: true);
-        if (then != HeldReplies.AfterSend.Receive)
+        if (then != HeldReplies.StepAfterSend.Receive)
         {
             return;
         }
@@ -358,13 +358,13 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     private bool IsHeldByGate(bool isAfterWrite, bool isAboutData)
     {
         var wait = NextReply;
-        NextReply = ReplyWait.ByBatch;
-        if (wait == ReplyWait.None && !isAfterWrite && !isAboutData)
+        NextReply = ReplyWaitCondition.ByBatch;
+        if (wait == ReplyWaitCondition.None && !isAfterWrite && !isAboutData)
         {
             return false;
         }
 
-        return _turn!.Commits.Holds(this, isAfterWrite || wait == ReplyWait.AsWrite, isAboutData || wait == ReplyWait.AsWrite);
+        return _turn!.Commits.Holds(this, isAfterWrite || wait == ReplyWaitCondition.AsWrite, isAboutData || wait == ReplyWaitCondition.AsWrite);
     }
 
     private void SendNow() => SendGuarded(Session.Output);
@@ -449,7 +449,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         Deferred.Send();
         if (_held is { IsWaiting: true } held)
         {
-            held.Then = HeldReplies.AfterSend.Close;
+            held.Then = HeldReplies.StepAfterSend.Close;
             return;
         }
 

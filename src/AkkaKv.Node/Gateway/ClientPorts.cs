@@ -22,7 +22,7 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
     /// <summary>Opens all ports, or none. Each client is then posted to the gateway as <see cref="SocketAccepted"/>.</summary>
     /// <exception cref="PortException">A port cannot be opened.</exception>
     /// <exception cref="UnixSocketException">The Unix socket cannot be opened.</exception>
-    public Listening Open()
+    public PortsOpened Open()
     {
         try
         {
@@ -43,7 +43,7 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
         }
         _tcp?.Start();
         _unix?.Start();
-        return new Listening(_tcp?.EndPoints[0]);
+        return new PortsOpened(_tcp?.EndPoints[0]);
     }
 
     /// <summary>Logs the "ready" line that scripts and containers wait for. The ports are open before that, and answer LOADING.</summary>

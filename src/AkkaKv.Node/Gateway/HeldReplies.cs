@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Gateway;
 internal sealed class HeldReplies
 {
     /// <summary>The connection's next step after the held replies are sent.</summary>
-    internal enum AfterSend
+    internal enum StepAfterSend
     {
         /// <summary>Continue the client's unfinished request batch.</summary>
         GoOn,
@@ -28,18 +28,18 @@ internal sealed class HeldReplies
     public bool IsWaiting { get; private set; }
 
     /// <summary>The step to take after the replies are sent.</summary>
-    public AfterSend Then { get; set; }
+    public StepAfterSend Then { get; set; }
 
     /// <summary>Starts holding the given replies until their writes are durable.</summary>
     public void Begin(OutputBuffer output)
     {
         output.MoveTo(Output);
         IsWaiting = true;
-        Then = AfterSend.GoOn;
+        Then = StepAfterSend.GoOn;
     }
 
     /// <summary>Stops holding the replies, and returns the connection's next step.</summary>
-    public AfterSend End()
+    public StepAfterSend End()
     {
         IsWaiting = false;
         return Then;
@@ -49,6 +49,6 @@ internal sealed class HeldReplies
     public void Drop()
     {
         Output.Clear();
-        Then = AfterSend.Close;
+        Then = StepAfterSend.Close;
     }
 }

@@ -2,11 +2,11 @@ using System.Net;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>Asks an actor to open its ports; answered with <see cref="Listening"/> or a failure.</summary>
-public sealed record Listen
+/// <summary>Asks an actor to open its ports; answered with <see cref="PortsOpened"/> or a failure.</summary>
+public sealed record OpenPortsRequest
 {
-    /// <summary>The shared instance of the <see cref="Listen"/> message.</summary>
-    public static Listen Instance { get; } = new();
+    /// <summary>The shared instance of the <see cref="OpenPortsRequest"/> message.</summary>
+    public static OpenPortsRequest Instance { get; } = new();
 }
 
 /// <summary>Notifies the gateway that the node has loaded its data. The gateway answers with the same message.</summary>
@@ -16,6 +16,6 @@ public sealed record DataLoaded
     public static DataLoaded Instance { get; } = new();
 }
 
-/// <summary>An actor's answer to <see cref="Listen"/>: its ports are open.</summary>
+/// <summary>An actor's answer to <see cref="OpenPortsRequest"/>: its ports are open.</summary>
 /// <param name="EndPoint">The bound address, with the actual port if port 0 was requested; null if there is only a Unix socket.</param>
-public sealed record Listening(IPEndPoint? EndPoint);
+public sealed record PortsOpened(IPEndPoint? EndPoint);

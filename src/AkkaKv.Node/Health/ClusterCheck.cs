@@ -4,17 +4,17 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Health;
 
 /// <summary>Finds problems with the sentinels, the slot map, and the process that answers the status request.</summary>
-internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
+internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster cluster)
 {
     private const string StartSentinels = "Start the sentinels (akkakv node FILE). If they run, check the network to their cluster port, and cluster.secret.";
 
-    public IEnumerable<Finding> Run() => cluster.Newest is { } view
+    public IEnumerable<HealthFinding> Run() => cluster.Newest is { } view
         ? [.. FindMissingSlots(view), .. FindMissingVotes(), .. CheckSentinels()]
         : [DescribeNoSentinel() with { Shard = cluster.Shards.Count > 0 ? cluster.Shards[0].Name : null }];
 
     /// <summary>Checks the process that answers the status request.</summary>
     /// <param name="isDown">Whether an outage is known, which explains why a router is not ready.</param>
-    public IEnumerable<Finding> CheckOwn(bool isDown)
+    public IEnumerable<HealthFinding> CheckOwn(bool isDown)
     {
         var own = facts.Own;
         if (own.Silent != Settings.RoleSet.None)
@@ -48,7 +48,7 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         }
     }
 
-    private Finding DescribeNoSentinel()
+    private HealthFinding DescribeNoSentinel()
     {
         if (facts.AwaitsCluster)
         {
@@ -68,7 +68,7 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
             : new("no_sentinel", Severity.Down, "No sentinel answers, and without them masters refuse writes", StartSentinels);
     }
 
-    private IEnumerable<Finding> FindMissingSlots(SentinelOutlook view)
+    private IEnumerable<HealthFinding> FindMissingSlots(SentinelOutlook view)
     {
         var missing = KeySlot.Count - cluster.Shards.SelectMany(shard => shard.Slots ?? []).Sum(range => range[1] - range[0] + 1);
         if (view is { MapVersion: 0, NodesPerShard: > 0 } && cluster.Shards.Count == 0)
@@ -102,14 +102,14 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         }
     }
 
-    private IEnumerable<Finding> FindMissingVotes()
+    private IEnumerable<HealthFinding> FindMissingVotes()
     {
         foreach (var shard in cluster.Shards)
         {
             var (voters, spare) = (cluster.VotersOf(shard), cluster.CountSpareVotes(shard));
             var running = voters.Count(voter => voter.IsUp);
             var advice = running < voters.Count ? "Bring the missing sentinels back." : "Run at least three sentinels, with a quorum below their number.";
-            Finding? finding = spare switch
+            HealthFinding? finding = spare switch
             {
                 < 0 => new("no_sentinel_majority", shard.Master.Info["write_lease"] is "lost" or "awaited" ? Severity.Down : Severity.Degraded,
                     "Too few sentinels run", advice),
@@ -130,7 +130,7 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         }
     }
 
-    private IEnumerable<Finding> CheckSentinels()
+    private IEnumerable<HealthFinding> CheckSentinels()
     {
         var hasDeclared = cluster.Sentinels.Any(sentinel => sentinel.IsDeclared);
         foreach (var (process, _, isDeclared) in cluster.Sentinels.Where(sentinel => !sentinel.IsUp))
@@ -139,7 +139,7 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
                 "Start it again (akkakv node FILE), or check the network and cluster.secret.")
             {
                 Subject = process.Name,
-                Commands = [Finding.Kubectl(process.Address, "describe pod")],
+                Commands = [HealthFinding.Kubectl(process.Address, "describe pod")],
             };
         }
 
@@ -157,7 +157,7 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         }
     }
 
-    private IEnumerable<Finding> CheckSentinel(SentinelOutlook view)
+    private IEnumerable<HealthFinding> CheckSentinel(SentinelOutlook view)
     {
         var well = cluster.Shards.SelectMany(shard => shard.Nodes).Where(node => node.State == ProcessState.Ok).Select(node => node.Address).ToHashSet();
         var unseen = view.Masters.SelectMany(master => master.Nodes)
@@ -184,7 +184,7 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
             yield return new(
                 "balance_paused", Severity.Warning, "The balance is paused, so new shards get no slots", "Resume it, unless you move slots by hand.")
             {
-                Commands = [$"akkakv cluster resume {Finding.Quote(cluster.SentinelAddress ?? view.Self.Address)}"],
+                Commands = [$"akkakv cluster resume {HealthFinding.Quote(cluster.SentinelAddress ?? view.Self.Address)}"],
             };
         }
     }

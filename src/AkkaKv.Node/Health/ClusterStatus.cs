@@ -43,23 +43,23 @@ public enum ProcessState
 
 /// <summary>The document of <c>GET /status</c> and <c>akkakv status --json</c>; docs/monitoring.md explains its fields. Nothing secret is in it.</summary>
 public sealed record ClusterStatus(
-    HealthLevel Health, string Summary, string Node, string Version, long TimeMs, Problem[] Problems, Figures Totals, ZoneStatus[] Zones, ShardStatus[] Shards,
+    HealthLevel Health, string Summary, string Node, string Version, long TimeMs, HealthProblem[] Problems, SizeAndLoadFigures Totals, ZoneStatus[] Zones, ShardStatus[] Shards,
     SpareStatus[] Spares,
     SentinelStatus[] Sentinels, MoveStatus[] Moves, FailoverStatus[] Failovers, EventStatus[] Events, ProcessStatus? Process)
 {
     /// <summary>Returns a copy of the status for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.</summary>
     public ClusterStatus Redact()
     {
-        var notice = new Problem(
+        var notice = new HealthProblem(
             "login_unchecked", Severity.Warning, [], "Addresses and figures are left out, because no master can check your login.",
             "Ask a sentinel or an HTTP port for them.", null);
-        Problem[] problems = [.. Problems.Select(problem => problem with { Shards = [], Text = $"{problem.Headline}.", Command = null }), notice];
-        return new(Health, Summary, "", "", TimeMs, problems, Figures.Unknown, [], [], [], [], [], [], [], null);
+        HealthProblem[] problems = [.. Problems.Select(problem => problem with { Shards = [], Text = $"{problem.Headline}.", Command = null }), notice];
+        return new(Health, Summary, "", "", TimeMs, problems, SizeAndLoadFigures.Unknown, [], [], [], [], [], [], [], null);
     }
 }
 
 /// <summary>A current problem and the advice for it. The command has one line for each affected process.</summary>
-public sealed record Problem(string Kind, Severity Severity, string[] Shards, string Text, string Advice, string? Command)
+public sealed record HealthProblem(string Kind, Severity Severity, string[] Shards, string Text, string Advice, string? Command)
 {
     /// <summary>The beginning of the problem's description, which names no process.</summary>
     [JsonIgnore]
@@ -67,17 +67,17 @@ public sealed record Problem(string Kind, Severity Severity, string[] Shards, st
 }
 
 /// <summary>The size and load of one master, or of all masters; a null value is unknown.</summary>
-public record Figures(long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? LatencyUs, long? Clients)
+public record SizeAndLoadFigures(long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? LatencyUs, long? Clients)
 {
     /// <summary>Size and load figures with all values unknown.</summary>
-    public static Figures Unknown { get; } = new(null, null, null, null, null, null);
+    public static SizeAndLoadFigures Unknown { get; } = new(null, null, null, null, null, null);
 }
 
 /// <summary>A master with its replicas. Each slot range is a pair of first and last slot.</summary>
 public sealed record ShardStatus(
     string Name, HealthLevel Health, int[][] Slots, int QuorumNodes, long? Epoch, int? SentinelQuorum, NodeSummary[] Nodes,
     long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? LatencyUs,
-    long? Clients) : Figures(Keys, MemoryBytes, MaxMemoryBytes, RequestsPerSecond, LatencyUs, Clients);
+    long? Clients) : SizeAndLoadFigures(Keys, MemoryBytes, MaxMemoryBytes, RequestsPerSecond, LatencyUs, Clients);
 
 /// <summary>A data node, whose role is <c>master</c> or <c>replica</c>.</summary>
 public sealed record NodeSummary(string Address, string Zone, string Role, ProcessState State, long? LagBytes, long? MemoryBytes);

@@ -10,17 +10,17 @@ internal static class CredentialCheck
     private static readonly string[] Kinds = ["server", "client", "ca"];
 
     /// <summary>Finds certificate and secret file problems of a data node, using its INFO.</summary>
-    public static IEnumerable<Finding> Run(InfoLines info)
+    public static IEnumerable<HealthFinding> Run(InfoLines info)
     {
         var seconds = Kinds.Where(kind => info[$"tls_{kind}_cert_serial"] != "none").Min(kind => info.Integer($"tls_{kind}_cert_expires_in_seconds"));
         return Run(new CredentialOutlook(info["certificate_expires_soon"] == "1" || seconds == 0, seconds ?? 0, info["credential_reload_failed"] == "1"));
     }
 
     /// <summary>Finds certificate and secret file problems of a sentinel or a router.</summary>
-    public static IEnumerable<Finding> Run(CredentialOutlook certificates, string process) =>
+    public static IEnumerable<HealthFinding> Run(CredentialOutlook certificates, string process) =>
         Run(certificates).Select(finding => finding with { Subject = finding.Subject is { } detail ? $"{process} ({detail})" : process });
 
-    private static IEnumerable<Finding> Run(CredentialOutlook certificates)
+    private static IEnumerable<HealthFinding> Run(CredentialOutlook certificates)
     {
         var hours = certificates.SecondsLeft / 3600;
         if (certificates is { ExpiresSoon: true, SecondsLeft: <= 0 })

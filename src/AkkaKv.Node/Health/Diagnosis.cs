@@ -9,19 +9,19 @@ namespace AkkaKv.Node.Health;
 /// </summary>
 internal static class Diagnosis
 {
-    public static ClusterStatus Of(StatusFacts facts)
+    public static ClusterStatus Of(HealthCheckInput facts)
     {
         var cluster = new ObservedCluster(facts);
         var (check, zones) = (new ClusterCheck(facts, cluster), new ZoneCheck(cluster));
-        List<Finding> findings = [.. check.Run(), .. cluster.Shards.SelectMany(shard => Check(shard, cluster)), .. zones.Run()];
+        List<HealthFinding> findings = [.. check.Run(), .. cluster.Shards.SelectMany(shard => Check(shard, cluster)), .. zones.Run()];
         findings.AddRange(check.CheckOwn(isDown: HealthOf(findings) == HealthLevel.Down));
 
-        var (problems, byShard) = (Finding.Group(findings), findings.ToLookup(finding => finding.Shard));
+        var (problems, byShard) = (HealthFinding.Group(findings), findings.ToLookup(finding => finding.Shard));
         ShardStatus[] shards = [.. cluster.Shards.Select(shard => shard.Describe(HealthOf(byShard[shard.Name]), zones))];
         return new ClusterStatus(
             HealthOf(findings), Summarize(problems, shards, zones.Zones.Length), facts.Name, ProcessStatistics.ProductVersion, facts.NowUnixMs, problems,
             cluster.Newest is null && facts.ExpectsSentinels
-                ? Figures.Unknown
+                ? SizeAndLoadFigures.Unknown
                 : Sum([.. shards.Where((shard, index) => shard.Keys is not null || cluster.Shards[index].IsInUse)]),
             zones.Zones,
             shards,
@@ -35,9 +35,9 @@ internal static class Diagnosis
     }
 
     /// <summary>A shard without slots serves no clients, so its outage only counts as degraded.</summary>
-    private static IEnumerable<Finding> Check(ObservedShard shard, ObservedCluster cluster) =>
+    private static IEnumerable<HealthFinding> Check(ObservedShard shard, ObservedCluster cluster) =>
         from finding in shard.Nodes.SelectMany(node => new NodeCheck(node, shard, cluster).Run()).Concat(new ShardCheck(shard, cluster).Run())
-        select shard.IsInUse || finding.Severity != Severity.Down ? finding : new Finding(
+        select shard.IsInUse || finding.Severity != Severity.Down ? finding : new HealthFinding(
             "empty_shard", Severity.Degraded, "A shard without slots does not serve",
             "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")
         {
@@ -45,9 +45,9 @@ internal static class Diagnosis
             Subject = shard.Name,
         };
 
-    private static HealthLevel HealthOf(IEnumerable<Finding> findings) => (HealthLevel)findings.Select(finding => finding.Severity).DefaultIfEmpty().Max();
+    private static HealthLevel HealthOf(IEnumerable<HealthFinding> findings) => (HealthLevel)findings.Select(finding => finding.Severity).DefaultIfEmpty().Max();
 
-    private static string Summarize(Problem[] problems, ShardStatus[] shards, int zones)
+    private static string Summarize(HealthProblem[] problems, ShardStatus[] shards, int zones)
     {
         var serving = shards.Length == 1 ? "The master serves" : $"All {shards.Length} shards serve";
         if (problems is not [{ Severity: not Severity.Warning } worst, ..])
@@ -63,14 +63,14 @@ internal static class Diagnosis
     }
 
     /// <summary>Adds up the size and load of all shards. A sum is unknown if any of its parts is. The total memory limit is 0 (none) if any master has no limit.</summary>
-    private static Figures Sum(ShardStatus[] shards)
+    private static SizeAndLoadFigures Sum(ShardStatus[] shards)
     {
         var requests = Total(shard => shard.RequestsPerSecond);
         var latency = requests > 0
             ? Total(shard => shard.LatencyUs * shard.RequestsPerSecond) / requests
             : Total(shard => shard.LatencyUs) / Math.Max(1, shards.Length);
         var limit = shards.Any(shard => shard.MaxMemoryBytes == 0) ? 0 : Total(shard => shard.MaxMemoryBytes);
-        return new Figures(Total(shard => shard.Keys), Total(shard => shard.MemoryBytes), limit, requests, latency, Total(shard => shard.Clients));
+        return new SizeAndLoadFigures(Total(shard => shard.Keys), Total(shard => shard.MemoryBytes), limit, requests, latency, Total(shard => shard.Clients));
 
         long? Total(Func<ShardStatus, long?> figure) => shards.Length == 0 ? null : shards.Select(figure).Aggregate((sum, part) => sum + part);
     }

@@ -14,7 +14,7 @@ internal static class FailoverHistory
     private const long SameEventMs = 2_000;
 
     /// <summary>Lists the failovers. All failed attempts of a shard are merged into one entry.</summary>
-    public static FailoverStatus[] Failovers(StatusFacts facts)
+    public static FailoverStatus[] Failovers(HealthCheckInput facts)
     {
         var attempts =
             from view in facts.Views
@@ -29,7 +29,7 @@ internal static class FailoverHistory
         ];
     }
 
-    public static EventStatus[] Events(StatusFacts facts)
+    public static EventStatus[] Events(HealthCheckInput facts)
     {
         var kept = new List<EventStatus>();
         var all = facts.Views.SelectMany(
@@ -46,6 +46,6 @@ internal static class FailoverHistory
     }
 
     /// <summary>The age of an event, by the sentinel's own clock if it reported its time.</summary>
-    private static long Ago(StatusFacts facts, SentinelOutlook view, long atUnixMs) =>
+    private static long Ago(HealthCheckInput facts, SentinelOutlook view, long atUnixMs) =>
         Math.Max(0, (view.NowUnixMs > 0 ? view.NowUnixMs : facts.NowUnixMs) - atUnixMs);
 }

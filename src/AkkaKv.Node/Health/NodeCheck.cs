@@ -14,7 +14,7 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
 
     private InfoLines Info => node.Info;
 
-    public IEnumerable<Finding> Run() =>
+    public IEnumerable<HealthFinding> Run() =>
         from finding in new[]
         {
             node.Answers ? FindBadReplication() : DescribeSilence(),
@@ -24,10 +24,10 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
             FindClientLimit(),
             FindStrayKeys(),
         }
-            .OfType<Finding>().Concat(CredentialCheck.Run(Info))
+            .OfType<HealthFinding>().Concat(CredentialCheck.Run(Info))
         select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{node.Address} ({detail})" : node.Address };
 
-    private Finding DescribeSilence()
+    private HealthFinding DescribeSilence()
     {
         if (node.Seen.RefusesLogin)
         {
@@ -46,7 +46,7 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
             return new("node_down", Severity.Warning, "A replica outside the quorum is down",
                 "Unless it is just moving to another shard, start it or have the sentinels forget it.")
             {
-                Commands = [Finding.RedisCli(cluster.SentinelAddress, "sentinel", "forget", shard.Name, node.Address)],
+                Commands = [HealthFinding.RedisCli(cluster.SentinelAddress, "sentinel", "forget", shard.Name, node.Address)],
             };
         }
 
@@ -61,11 +61,11 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
         return new(
             "node_down", Severity.Degraded, "A data node is down", $"Start it again with its files (akkakv node FILE), or check the network.{replacement}")
         {
-            Commands = [Finding.Kubectl(node.Address, "describe pod")],
+            Commands = [HealthFinding.Kubectl(node.Address, "describe pod")],
         };
     }
 
-    private Finding? FindBadReplication()
+    private HealthFinding? FindBadReplication()
     {
         // Replicas cannot follow a master that does not serve, and the master's problem is reported already.
         if (node.IsMaster || shard.Master.State != ProcessState.Ok || shard.Master.Info["quorum_serving"] == "0")
@@ -78,7 +78,7 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
             var advice = shard.Master.Info.Number("acl_access_denied_auth") > 0
                 ? "The master has refused logins: check replication.master-password. The replica's log has the reason."
                 : "If this lasts, check the network, replication.master-password and the certificates. The replica's log has the reason.";
-            return new("link_down", Severity.Degraded, "A replica has no link to its master", advice) { Commands = [Finding.Kubectl(node.Address, "logs")] };
+            return new("link_down", Severity.Degraded, "A replica has no link to its master", advice) { Commands = [HealthFinding.Kubectl(node.Address, "logs")] };
         }
 
         if (node.CountsAsDown)
@@ -105,12 +105,12 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
     }
 
     /// <summary>Finds a node whose masterauth is not a password that the node itself accepts. Open links survive a password change, so nothing else reveals the mismatch before the next failover.</summary>
-    private Finding? FindLoginMismatch() => shard.IsWatched && Info["masterauth_mismatch"] == "1"
+    private HealthFinding? FindLoginMismatch() => shard.IsWatched && Info["masterauth_mismatch"] == "1"
         ? new("login_mismatch", Severity.Degraded, "A data node's masterauth is not a password that it accepts itself, so replication may fail after a "
             + "failover", "Give all nodes the same users and replication.master-password.")
         : null;
 
-    private Finding? FindDiskError()
+    private HealthFinding? FindDiskError()
     {
         if (Info["aof_last_write_status"] == "err")
         {
@@ -130,7 +130,7 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
 
         return Info["aof_last_bgrewrite_status"] == "err" ? Describe("rewrite of the append-only file", stopsWrites: false, Cli("bgrewriteaof")) : null;
 
-        Finding Describe(string file, bool stopsWrites, string? retry) =>
+        HealthFinding Describe(string file, bool stopsWrites, string? retry) =>
             new("disk_error", stopsWrites && node.IsMaster ? Severity.Down : Severity.Degraded, "A data node cannot write to its disk",
                 "Free some space or repair the disk. The node's log has the error.")
             {
@@ -139,7 +139,7 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
             };
     }
 
-    private Finding? FindFullMemory()
+    private HealthFinding? FindFullMemory()
     {
         var (used, limit, policy) = (Info.Number("used_memory") - Info.Number("mem_not_counted_for_evict"), Info.Number("maxmemory"), Info["maxmemory_policy"]);
         var canEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? ObservedNode.Count(Info, "expires") > 0 : policy != "noeviction";
@@ -161,21 +161,21 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
         return new(kind, severity, headline,
             "Add a shard, or raise max-memory if the machines or containers have room for twice as much. The command raises it until the next start.")
         {
-            Commands = [.. smaller.Select(one => Finding.RedisCli(one.Address, "config", "set", "maxmemory", $"{raised}mb"))],
+            Commands = [.. smaller.Select(one => HealthFinding.RedisCli(one.Address, "config", "set", "maxmemory", $"{raised}mb"))],
         };
     }
 
     /// <summary>
     /// A replica ignores its memory limit until it is promoted. If it has the same limit as its master, the problem is already reported for the master.
     /// </summary>
-    private Finding? FindSmallReplica(double limit) =>
+    private HealthFinding? FindSmallReplica(double limit) =>
         (shard.HasQuorum ? shard.IsMember(node) : node.Seen.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster
             && (ofMaster == 0 || ofMaster > limit)
             ? new("memory_full", Severity.Degraded, "A replica holds more than its max-memory, and would refuse writes as the master",
                 "Give it as much memory as its master has.")
             : null;
 
-    private Finding? FindClientLimit() => Info.Integer("maxclients") is > 0 and var limit && Info.Number("connected_clients") >= NearlyFull * limit
+    private HealthFinding? FindClientLimit() => Info.Integer("maxclients") is > 0 and var limit && Info.Number("connected_clients") >= NearlyFull * limit
         ? new("client_limit", Info.Number("connected_clients") >= limit ? Severity.Degraded : Severity.Warning,
             "A data node is at or near its limit of clients", "Close connections, or raise gateway.max-clients.")
         {
@@ -183,11 +183,11 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
         }
         : null;
 
-    private Finding? FindStrayKeys() => node.IsMaster && Info.Integer("cluster_stray_keys") is > 0 and var count
+    private HealthFinding? FindStrayKeys() => node.IsMaster && Info.Integer("cluster_stray_keys") is > 0 and var count
         ? new("stray_keys", Severity.Warning, "A master holds keys of slots that it does not own",
             "They take memory and are not served. See 'Keys of other shards' in docs/recovery.md.")
         { Subject = $"{count}" }
         : null;
 
-    private string? Cli(params string[] words) => Finding.RedisCli(node.Address, words);
+    private string? Cli(params string[] words) => HealthFinding.RedisCli(node.Address, words);
 }

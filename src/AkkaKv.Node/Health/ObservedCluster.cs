@@ -8,7 +8,7 @@ internal sealed class ObservedCluster
     /// <summary>The longest silence of a peer that counts as up: twice the longest hello interval. <c>down-after</c> may be much longer.</summary>
     private const long PeerSilenceMaxMs = 4_000;
 
-    public ObservedCluster(StatusFacts facts)
+    public ObservedCluster(HealthCheckInput facts)
     {
         Views = facts.Views.Any(view => view.Self.Id.Length > 0)
             ? [.. facts.Views.Where(view => view.Self.Id.Length > 0).OrderBy(view => view.Self.Name, StringComparer.Ordinal)]

@@ -79,7 +79,7 @@ internal sealed class ObservedNode
             && (Fields.Contains(line[..colon]) || Array.Exists(FieldPrefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal)))));
 
     /// <summary>Reads the size and load figures from an INFO.</summary>
-    public static Figures FiguresOf(InfoLines info) => info["used_memory"].Length == 0 ? Figures.Unknown : new(
+    public static SizeAndLoadFigures FiguresOf(InfoLines info) => info["used_memory"].Length == 0 ? SizeAndLoadFigures.Unknown : new(
         info["loading"] == "1" ? null : Count(info, "keys"), info.Integer("used_memory"), info.Integer("maxmemory"), info.Integer("instantaneous_ops_per_sec"),
         info.Integer("instantaneous_eventloop_duration_usec"), info.Integer("connected_clients"));
 

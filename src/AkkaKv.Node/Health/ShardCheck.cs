@@ -8,14 +8,14 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 
     private ObservedNode Master => shard.Master;
 
-    private string? LossPlan => Finding.RedisCli(cluster.SentinelAddress, "sentinel", "accept-data-loss", shard.Name, "dryrun");
+    private string? LossPlan => HealthFinding.RedisCli(cluster.SentinelAddress, "sentinel", "accept-data-loss", shard.Name, "dryrun");
 
-    public IEnumerable<Finding> Run() =>
-        from finding in new[] { FindOutage() ?? FindWeakness(), FindFailedElections(), FindMissingQuorum() }.OfType<Finding>()
+    public IEnumerable<HealthFinding> Run() =>
+        from finding in new[] { FindOutage() ?? FindWeakness(), FindFailedElections(), FindMissingQuorum() }.OfType<HealthFinding>()
         select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{shard.Name} ({detail})" : shard.Name };
 
     /// <summary>The first reason why clients are refused. Causes are checked before their consequences.</summary>
-    private Finding? FindOutage()
+    private HealthFinding? FindOutage()
     {
         if (Master.Seen.RefusesLogin)
         {
@@ -48,7 +48,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             return new("no_majority", Severity.Down, "The master is not confirmed by a majority of its data nodes",
                 "If this lasts, check the network between them, and replication.master-password.")
             {
-                Commands = [Finding.RedisCli(Master.Address, "info", "replication")],
+                Commands = [HealthFinding.RedisCli(Master.Address, "info", "replication")],
             };
         }
 
@@ -57,7 +57,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             : null;
     }
 
-    private Finding? FindLostMajority()
+    private HealthFinding? FindLostMajority()
     {
         // A master in contact with a majority serves, even if the sentinels cannot reach the replicas.
         if (Master.Info["quorum_serving"] == "1" && shard.Present >= shard.Majority)
@@ -89,7 +89,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
         };
     }
 
-    private Finding DescribeLostMaster() =>
+    private HealthFinding DescribeLostMaster() =>
         !shard.IsWatched ? new(
             "master_down", Severity.Down, "This replica has no link to its master", "Start the master, or check the network and replication.master-password.")
         : cluster.CountSpareVotes(shard) < 0
@@ -100,7 +100,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
         : new("master_down", Severity.Down, "The master is down, and no replica can take over",
             "Start the shard's nodes with their files. If all their files are lost, see docs/backups.md.");
 
-    private Finding? FindWeakness()
+    private HealthFinding? FindWeakness()
     {
         if (!shard.IsWatched || !shard.IsDetailed)
         {
@@ -128,26 +128,26 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             ? new("no_failover", Severity.Degraded, "The sentinels say that they could not replace the master",
                 "Check the network between them. The command shows their reason.")
             {
-                Commands = [Finding.RedisCli(cluster.SentinelAddress, "sentinel", "ckquorum", shard.Name)],
+                Commands = [HealthFinding.RedisCli(cluster.SentinelAddress, "sentinel", "ckquorum", shard.Name)],
             }
             : null;
     }
 
-    private Finding DescribeThinQuorum() => new(
+    private HealthFinding DescribeThinQuorum() => new(
         "no_failover", Severity.Degraded, "The loss of one more data node would stop a shard",
         shard.Members.Count > shard.Majority ? "Stop no other node there until all are back."
         : cluster.Newest is { NodesPerShard: > 2 }
             ? "Stop no node there. If akkakv cluster plan SENTINEL shows a repair of the zones, wait for it; otherwise start another data node."
         : "Add nodes to replication.quorum.nodes until there are three.");
 
-    private Finding DescribeMissingReplica() =>
+    private HealthFinding DescribeMissingReplica() =>
         new("no_promotable_replica", Severity.Degraded, "No replica could take over from the master", "Run a replica whose replica-priority is not 0.")
         {
             Commands =
-            [Finding.RedisCli(shard.Nodes.FirstOrDefault(node => node.Info["slave_priority"] == "0")?.Address, "config", "set", "replica-priority", "100")],
+            [HealthFinding.RedisCli(shard.Nodes.FirstOrDefault(node => node.Info["slave_priority"] == "0")?.Address, "config", "set", "replica-priority", "100")],
         };
 
-    private Finding? FindFailedElections()
+    private HealthFinding? FindFailedElections()
     {
         var failed = (
             from view in cluster.Views
@@ -161,11 +161,11 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             "elections_failing", Severity.Degraded, "Attempts to replace the master keep failing", "The sentinels keep trying. Fix the shard's other problems.")
         {
             Subject = $"{failed.Count} times, last {failed[0].Outcome}",
-            Commands = [Finding.RedisCli(failed[0].Address, "sentinel", "timeline", shard.Name)],
+            Commands = [HealthFinding.RedisCli(failed[0].Address, "sentinel", "timeline", shard.Name)],
         };
     }
 
-    private Finding? FindMissingQuorum() => shard is { IsWatched: true, IsDetailed: true, HasQuorum: false, Master.State: ProcessState.Ok }
+    private HealthFinding? FindMissingQuorum() => shard is { IsWatched: true, IsDetailed: true, HasQuorum: false, Master.State: ProcessState.Ok }
         ? new("no_quorum", Severity.Warning, "Replication is asynchronous, so a failover can lose the latest writes",
             "To lose none, set replication.quorum.nodes on three data nodes.")
         : null;

@@ -40,7 +40,7 @@ internal sealed class ZoneCheck
 
     public string Of(ProcessOutlook spare) => Of(spare.Zone, spare.Address, isHeard: true);
 
-    public IEnumerable<Finding> Run()
+    public IEnumerable<HealthFinding> Run()
     {
         if (Zones is [var only] && _risks.Count > 0)
         {

@@ -17,7 +17,7 @@ internal sealed class ClusterRecordKeeper
 {
     private readonly Machine _machine;
     private readonly ClusterRecordFile _file;
-    private readonly DataNodeEvidence? _witness;
+    private readonly ClusterHistoryEvidence? _witness;
     private readonly ClusterIdChoice? _choice;
     private readonly bool _hasShards;
     private readonly ITurnScheduler _turns;
@@ -60,7 +60,7 @@ internal sealed class ClusterRecordKeeper
     public ClusterRecordUpdate Update => new(Record.ClusterId, _durable.Map?.Version ?? 0, Foreign);
 
     /// <summary>The other processes that have announced another cluster's id.</summary>
-    public ForeignNodes Foreign { get; private set; } = ForeignNodes.None;
+    public OtherClusterNodes Foreign { get; private set; } = OtherClusterNodes.None;
 
     /// <summary>Whether the cluster id has yet to be learned.</summary>
     public bool IsPending => Record.ClusterId == ClusterIds.Pending;
@@ -157,13 +157,13 @@ internal sealed class ClusterRecordKeeper
         return true;
     }
 
-    private static DataNodeEvidence WitnessOf(NodeSettings settings)
+    private static ClusterHistoryEvidence WitnessOf(NodeSettings settings)
     {
         var (name, quorum) = (settings.HasShards ? settings.Replication.MasterName : "", settings.Replication.Quorum);
         var size = settings.Membership?.Cluster.Shards.FirstOrDefault(shard => shard.Name == name)?.Nodes.Count
             ?? settings.AutoShards?.NodesPerShard
             ?? (quorum.IsOn ? quorum.Nodes.Count : settings.Shards.FirstOrDefault(shard => shard.Name == name)?.Nodes.Count ?? 1);
-        return new DataNodeEvidence(name, size, quorum.IsOn, MapVersion: 0);
+        return new ClusterHistoryEvidence(name, size, quorum.IsOn, MapVersion: 0);
     }
 
     private void LearnFrom(NodeAnnouncement other, long now)

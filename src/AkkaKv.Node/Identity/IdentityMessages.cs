@@ -8,16 +8,16 @@ namespace AkkaKv.Node.Identity;
 
 /// <summary>The processes that know this cluster's secret and have another cluster's id. Their messages are dropped.</summary>
 /// <param name="Addresses">The addresses of the processes that have another cluster's id.</param>
-internal sealed record ForeignNodes(ImmutableHashSet<HostPort> Addresses)
+internal sealed record OtherClusterNodes(ImmutableHashSet<HostPort> Addresses)
 {
     /// <summary>The empty set of processes from other clusters.</summary>
-    public static readonly ForeignNodes None = new([]);
+    public static readonly OtherClusterNodes None = new([]);
 
     /// <summary>Whether the process at this address belongs to another cluster.</summary>
     public bool Has(HostPort address) => !Addresses.IsEmpty && Addresses.Contains(address);
 
     /// <summary>Returns a copy of the set of foreign nodes with the given address added or removed.</summary>
-    public ForeignNodes With(HostPort address, bool isForeign) =>
+    public OtherClusterNodes With(HostPort address, bool isForeign) =>
         Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
 }
 
@@ -25,7 +25,7 @@ internal sealed record ForeignNodes(ImmutableHashSet<HostPort> Addresses)
 /// <param name="ClusterId">The cluster id that this node claims; see <see cref="Slots.ClusterIds"/>.</param>
 /// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
 /// <param name="Foreign">The processes whose messages must be dropped.</param>
-internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, ForeignNodes Foreign) : IKeyspaceWork
+internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, OtherClusterNodes Foreign) : IKeyspaceWork
 {
     /// <inheritdoc/>
     public void Execute(KeyspaceTurn turn)

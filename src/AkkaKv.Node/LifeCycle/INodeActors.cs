@@ -37,7 +37,7 @@ internal interface INodeActors
     void HandOver(Action done);
 
     /// <summary>Asks the keyspace to save its data and stop serving.</summary>
-    void Save(PrepareStop how, Action<StopAnswer> answered);
+    void Save(PrepareStop how, Action<PrepareStopResult> answered);
 
     /// <summary>Asks the router to close its ports, and each client connection once its requests are answered.</summary>
     void Drain(Action drained);

@@ -227,7 +227,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     private void Save(PrepareStop how, Action<string?> next)
     {
         Wait(SaveTimeout, () => next($"saving takes longer than {SaveTimeout.TotalMinutes:0} minutes"));
-        parts.Save(how, InThisStep<StopAnswer>(answer => next(answer.Unsaved)));
+        parts.Save(how, InThisStep<PrepareStopResult>(answer => next(answer.Unsaved)));
     }
 
     private void Terminate()

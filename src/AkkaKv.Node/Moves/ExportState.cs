@@ -39,7 +39,7 @@ internal sealed class ExportState(long startedAt)
         AwaitingReplica or HandingOver => "failover-paused",
         Deciding => "failover-granted",
         Cancelling => "cancelling",
-        _ => Outcome switch { MoveOutcome.Succeeded => "success", MoveOutcome.Cancelled => "cancelled", _ => "failed" },
+        _ => Outcome switch { MoveOutcome.MoveSucceeded => "success", MoveOutcome.MoveCancelled => "cancelled", _ => "failed" },
     };
 
     /// <summary>Advances the slot move to a stage on the way to the handover.</summary>
@@ -63,7 +63,7 @@ internal sealed class ExportState(long startedAt)
     /// <exception cref="InvalidOperationException">The slot move was already abandoned.</exception>
     public void GiveUp(MoveOutcome outcome, long now)
     {
-        Go(Stage <= Announcing ? Over : Cancelling, now, isLegal: Stage <= Deciding && outcome is not MoveOutcome.Succeeded);
+        Go(Stage <= Announcing ? Over : Cancelling, now, isLegal: Stage <= Deciding && outcome is not MoveOutcome.MoveSucceeded);
         Outcome = outcome;
     }
 
@@ -71,7 +71,7 @@ internal sealed class ExportState(long startedAt)
     /// <exception cref="InvalidOperationException">The slot move is already over, or cannot have succeeded.</exception>
     public void End(MoveOutcome outcome, long now)
     {
-        Go(Over, now, isLegal: outcome is MoveOutcome.Succeeded ? Stage is Deciding or Cancelling : Stage is not Over);
+        Go(Over, now, isLegal: outcome is MoveOutcome.MoveSucceeded ? Stage is Deciding or Cancelling : Stage is not Over);
         Outcome = outcome;
     }
 

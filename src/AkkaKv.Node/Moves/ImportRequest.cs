@@ -16,7 +16,7 @@ internal sealed class ImportRequest
 
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
 
-    private readonly MoveHost _host;
+    private readonly SlotMoveServices _host;
     private SlotMigrationTask _task;
     private (string State, string Error)? _verdict;
     private bool _isCalling;
@@ -24,7 +24,7 @@ internal sealed class ImportRequest
     private long _askAt;
 
     /// <summary>Asks the source to start the slot move. The request is never repeated, because a source that accepted it may already have finished or cancelled the move.</summary>
-    public ImportRequest(MoveHost host, SlotMigrationTask task)
+    public ImportRequest(SlotMoveServices host, SlotMigrationTask task)
     {
         (_host, _task) = (host, task);
         Call(OnRequested, [["CLUSTER", "EXPORTSLOTS", task.Id, task.To, .. task.Slots.SelectMany(range => (string[])[$"{range.First}", $"{range.Last}"])]]);
@@ -100,7 +100,7 @@ internal sealed class ImportRequest
         var request = RespRequest.Of(new ConnectRequest(source.Host, source.Port, _host.Tls()), AnswerMax,
             commands) with
         { Logins = _host.Login(), Traffic = _host.Traffic };
-        RespCall.Start(_host.Machine.Network, _host.Machine.Workers, request, outcome => _host.Keyspace.Post(new Answered(this, answered, outcome)));
+        RespCall.Start(_host.Machine.Network, _host.Machine.Workers, request, outcome => _host.Keyspace.Post(new SourceReplyReceived(this, answered, outcome)));
     }
 
     private void OnRequested(RespOutcome outcome)
@@ -155,7 +155,7 @@ internal sealed class ImportRequest
         Poll();
     }
 
-    private sealed record Answered(ImportRequest Request, Action<RespOutcome> Handler, RespOutcome Outcome) : IKeyspaceWork
+    private sealed record SourceReplyReceived(ImportRequest Request, Action<RespOutcome> Handler, RespOutcome Outcome) : IKeyspaceWork
     {
         public void Execute(KeyspaceTurn turn) => Request.OnAnswered(Handler, Outcome);
     }

@@ -5,11 +5,11 @@ namespace AkkaKv.Node.Moves;
 internal abstract record MoveOutcome(string Reason)
 {
     /// <summary>The slot move has succeeded: the target's shard owns the slots.</summary>
-    public sealed record Succeeded() : MoveOutcome("");
+    public sealed record MoveSucceeded() : MoveOutcome("");
 
     /// <summary>An operator has cancelled the slot move. A cancellation says nothing about the target, so automatic moves to that target go on.</summary>
-    public sealed record Cancelled() : MoveOutcome("cancelled by an operator");
+    public sealed record MoveCancelled() : MoveOutcome("cancelled by an operator");
 
     /// <summary>The slot move has ended without effect, although no operator cancelled it.</summary>
-    public sealed record Failed(string Reason) : MoveOutcome(Reason);
+    public sealed record MoveFailed(string Reason) : MoveOutcome(Reason);
 }

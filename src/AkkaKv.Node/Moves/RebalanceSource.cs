@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Moves;
 /// <summary>A master's part in rebalancing: picks the slots that make up the share of its load that the sentinels want moved.</summary>
 /// <param name="host">The data node's services for slot moves.</param>
 /// <param name="move">Begins to move slots to a shard.</param>
-internal sealed class RebalanceSource(MoveHost host, Action<IReadOnlyList<SlotRange>, string> move)
+internal sealed class RebalanceSource(SlotMoveServices host, Action<IReadOnlyList<SlotRange>, string> move)
 {
     /// <summary>The minimum time for which commands are counted per slot.</summary>
     private const long SurveyMs = 2_000;

@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Moves;
 
 /// <summary>Asks the sentinels to begin, complete or cancel one move. A request that has had no effect in time goes to the next sentinel.</summary>
-internal sealed class SlotChangeRequester(MoveHost host, SlotMove move)
+internal sealed class SlotChangeRequester(SlotMoveServices host, SlotMove move)
 {
     /// <summary>How long a sentinel has to change the slot map.</summary>
     public const long RepeatAfterMs = 200;

@@ -11,7 +11,7 @@ internal sealed class SlotMover
     private const int ReportsKept = 50;
     private const long LoadReportIntervalMs = 2_000;
 
-    private readonly MoveHost _host;
+    private readonly SlotMoveServices _host;
     private readonly RebalanceSource _giver;
     private readonly TargetBackOff _backOff = new();
     private readonly List<WaitingMove> _waiting = [];
@@ -21,7 +21,7 @@ internal sealed class SlotMover
     private bool _isLeaving;
     private int _attempt;
 
-    public SlotMover(MoveHost host)
+    public SlotMover(SlotMoveServices host)
     {
         _host = host;
         _giver = new RebalanceSource(host, (slots, shardName) => Move([(slots, shardName)]));
@@ -49,7 +49,7 @@ internal sealed class SlotMover
     private long? IdleMapVersion => _host.ServingTerm is null || Current is not null ? null : Cluster.View.Map?.Version;
 
     /// <summary>The error if this master cannot move slots; null if it can, or if a move can wait for a lease that is about to arrive.</summary>
-    public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {SourceTerm.NotServing}" : null;
+    public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {SourceMasterTermGuard.NotServing}" : null;
 
     /// <summary>Whether a slot is moving or queued to move.</summary>
     public bool IsMoving(int slot) =>
@@ -115,7 +115,7 @@ internal sealed class SlotMover
     }
 
     /// <summary>Asks this node's master to hand over its role.</summary>
-    public void AskForRole(ShardNode master) => RoleRequest.Send(_host, master, Cluster.Self);
+    public void AskForRole(ShardNode master) => ReplicaPromotionRequest.Send(_host, master, Cluster.Self);
 
     /// <summary>Moves some of this master's slots to another shard, as the sentinels request for rebalancing.</summary>
     public void GiveAway(RebalanceMove share, long mapVersion)
@@ -202,11 +202,11 @@ internal sealed class SlotMover
 
     private void OnEnded(SlotTransfer transfer)
     {
-        if (transfer.Outcome is MoveOutcome.Failed)
+        if (transfer.Outcome is MoveOutcome.MoveFailed)
         {
             _backOff.Failed(transfer.Move.To, Now);
         }
-        else if (transfer.Outcome is MoveOutcome.Succeeded)
+        else if (transfer.Outcome is MoveOutcome.MoveSucceeded)
         {
             _backOff.Succeeded(transfer.Move.To);
         }

@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Moves;
 
 /// <summary>This node's moves, and the imports that it has asked for, as the tasks of CLUSTER MIGRATION.</summary>
-internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotMigrationTasks
+internal sealed class SlotTasks(SlotMoveServices host, SlotMover mover) : ISlotMigrationTasks
 {
     private const int ImportsKept = 50;
 

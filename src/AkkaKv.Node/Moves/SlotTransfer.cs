@@ -12,7 +12,7 @@ namespace AkkaKv.Node.Moves;
 /// that changes nothing.
 /// </summary>
 /// <remarks>
-/// Every step towards the handover requires a serving master, in the term in which the move began (<see cref="SourceTerm"/>). Any master may safely cancel.
+/// Every step towards the handover requires a serving master, in the term in which the move began (<see cref="SourceMasterTermGuard"/>). Any master may safely cancel.
 /// </remarks>
 internal sealed class SlotTransfer
 {
@@ -21,13 +21,13 @@ internal sealed class SlotTransfer
     /// <summary>Routers get this much notice before the handover, so that they keep each request until it is answered.</summary>
     private const long NoticeMs = 400;
 
-    private readonly MoveHost _host;
+    private readonly SlotMoveServices _host;
     private readonly Action<SlotTransfer> _ended;
     private readonly long _createdAtMs;
     private readonly long _startedAt;
     private readonly ExportState _state;
-    private readonly SourceTerm _term = new();
-    private readonly TransferHistory _history = new();
+    private readonly SourceMasterTermGuard _term = new();
+    private readonly StateAcrossAttempts _history = new();
     private readonly SlotChangeRequester _sentinels;
     private readonly TransferPacer _pacer;
     private TransferAttempt? _attempt;
@@ -39,7 +39,7 @@ internal sealed class SlotTransfer
     /// <param name="host">The data node's services for slot moves.</param>
     /// <param name="move">The slots to move and their target shard.</param>
     /// <param name="ended">Called when the move is over and has released its resources.</param>
-    public SlotTransfer(MoveHost host, SlotMove move, Action<SlotTransfer> ended)
+    public SlotTransfer(SlotMoveServices host, SlotMove move, Action<SlotTransfer> ended)
     {
         (_host, Move, _ended) = (host, move, ended);
         (_createdAtMs, _startedAt) = (host.NowMs, Now);
@@ -87,7 +87,7 @@ internal sealed class SlotTransfer
 
     /// <summary>Ends the slot move because the node is no longer a master. The shard's next master finishes the cleanup.</summary>
     public void RoleLost() =>
-        End(new MoveOutcome.Failed(
+        End(new MoveOutcome.MoveFailed(
             $"this node is no longer the master of its shard{(Stage == Deciding ? "; the sentinels may still complete the move, see CLUSTER SHARDS" : "")}"));
 
     /// <summary>Handles a newer slot map.</summary>
@@ -115,10 +115,10 @@ internal sealed class SlotTransfer
                 AskSentinels();
                 break;
             case Deciding or Cancelling when map.OwnerOf(Move.Slots[0].First) == Move.To:
-                End(new MoveOutcome.Succeeded());
+                End(new MoveOutcome.MoveSucceeded());
                 break;
             case var _ when !isUnderWay:
-                End(_state.Outcome ?? new MoveOutcome.Failed("the sentinels have ended the move"));
+                End(_state.Outcome ?? new MoveOutcome.MoveFailed("the sentinels have ended the move"));
                 break;
         }
     }
@@ -166,7 +166,7 @@ internal sealed class SlotTransfer
     {
         if (_isCancelWanted)
         {
-            GiveUp(new MoveOutcome.Cancelled());
+            GiveUp(new MoveOutcome.MoveCancelled());
             return false;
         }
 
@@ -177,7 +177,7 @@ internal sealed class SlotTransfer
 
         if (_term.Failure is { } failure)
         {
-            GiveUp(new MoveOutcome.Failed(failure));
+            GiveUp(new MoveOutcome.MoveFailed(failure));
         }
 
         return false;
@@ -200,7 +200,7 @@ internal sealed class SlotTransfer
         if (_host.Cluster.View.Find(Move.To)?.Master is { } master)
         {
             _host.Machine.Network.Connect(
-                new ConnectRequest(master.Host, master.Port, _host.Tls()), result => _host.Keyspace.Post(new Connected(this, result)));
+                new ConnectRequest(master.Host, master.Port, _host.Tls()), result => _host.Keyspace.Post(new TargetConnectResult(this, result)));
         }
         else
         {
@@ -228,15 +228,15 @@ internal sealed class SlotTransfer
     {
         switch (_attempt?.Advance())
         {
-            case AttemptResult.Delivered:
+            case TransferAttemptResult.KeysDelivered:
                 _state.Enter(Deciding, Now);
                 AskSentinels();
                 break;
-            case AttemptResult.Retry retry:
+            case TransferAttemptResult.RetryableFailure retry:
                 Retry(retry.Reason);
                 break;
-            case AttemptResult.GiveUp refusal:
-                GiveUp(new MoveOutcome.Failed(refusal.Reason));
+            case TransferAttemptResult.PermanentFailure refusal:
+                GiveUp(new MoveOutcome.MoveFailed(refusal.Reason));
                 break;
         }
     }
@@ -262,7 +262,7 @@ internal sealed class SlotTransfer
         _pacer.TickAfter(delayMs);
     }
 
-    private void GiveUpForLackOfProgress(string reason) => GiveUp(new MoveOutcome.Failed(
+    private void GiveUpForLackOfProgress(string reason) => GiveUp(new MoveOutcome.MoveFailed(
         $"no progress for {MoveProgress.StallTimeoutMs / 1000} s: "
             + $"{(reason.Length > 0 ? reason : "the target does not answer, or cannot keep up with the writes")}"));
 
@@ -289,7 +289,7 @@ internal sealed class SlotTransfer
     private void End(MoveOutcome outcome)
     {
         _state.End(outcome, Now);
-        _pauseMs = outcome is MoveOutcome.Succeeded ? Now - _history.HeldSince : 0;
+        _pauseMs = outcome is MoveOutcome.MoveSucceeded ? Now - _history.HeldSince : 0;
         Release(outcome);
     }
 
@@ -303,7 +303,7 @@ internal sealed class SlotTransfer
     private void CleanUp(MoveOutcome outcome)
     {
         CloseAttempt();
-        if (outcome is MoveOutcome.Succeeded)
+        if (outcome is MoveOutcome.MoveSucceeded)
         {
             _host.Log.Info("Slots {0} have moved, {1} keys; requests for them had to wait {2} ms at the end", Move, _history.KeysSent, _pauseMs);
         }
@@ -321,7 +321,7 @@ internal sealed class SlotTransfer
         _attempt = null;
     }
 
-    private sealed record Connected(SlotTransfer Transfer, ConnectResult Result) : IKeyspaceWork
+    private sealed record TargetConnectResult(SlotTransfer Transfer, ConnectResult Result) : IKeyspaceWork
     {
         public void Execute(KeyspaceTurn turn) => Transfer.OnConnected(Result);
     }

@@ -21,23 +21,23 @@ internal sealed class TransferAttempt
     private const long CatchUpMs = 200;
     private const long ThrottleMs = 5;
 
-    private readonly MoveHost _host;
+    private readonly SlotMoveServices _host;
     private readonly SlotMove _move;
     private readonly ExportState _state;
-    private readonly TransferHistory _history;
+    private readonly StateAcrossAttempts _history;
     private readonly TransferPacer _pacer;
-    private readonly MoveFeed _feed;
-    private TargetFacts _target = new(RoomBytes: null, HasQuorum: false);
+    private readonly SlotMoveSender _feed;
+    private MoveTargetInfo _target = new(RoomBytes: null, HasQuorum: false);
     private SlotMoveSizer? _size;
     private long _catchUpSince;
     private bool _isStartRefused;
     private bool _isClosed;
 
     /// <summary>Logs in at the slot move's target and asks the target to begin the import.</summary>
-    public TransferAttempt(MoveHost host, SlotMove move, MoveLink link, ExportState state, TransferHistory history, TransferPacer pacer)
+    public TransferAttempt(SlotMoveServices host, SlotMove move, MoveLink link, ExportState state, StateAcrossAttempts history, TransferPacer pacer)
     {
         (_host, _move, _state, _history, _pacer) = (host, move, state, history, pacer);
-        _feed = new MoveFeed(host, move, link);
+        _feed = new SlotMoveSender(host, move, link);
         history.KeysSent = 0;
         var logins = host.Login();
         link.Replies.ExpectLogins(logins.Length);
@@ -57,7 +57,7 @@ internal sealed class TransferAttempt
     private long Now => _host.Now;
 
     /// <summary>Takes the slot transfer's next step if the target is ready. Returns null while the attempt goes on.</summary>
-    public AttemptResult? Advance()
+    public TransferAttemptResult? Advance()
     {
         // Read replies first: the target may have sent an error before it closed the connection.
         if (_feed.TakeReplies() is { } error)
@@ -67,7 +67,7 @@ internal sealed class TransferAttempt
 
         if (!_feed.IsUsable(out var reason))
         {
-            return new AttemptResult.Retry(reason);
+            return new TransferAttemptResult.RetryableFailure(reason);
         }
 
         var isAnswered = _feed.Unanswered == 0;
@@ -77,13 +77,13 @@ internal sealed class TransferAttempt
             Checking when isAnswered => Check(),
             Measuring => Measure(),
             Copying or Following when _feed.IsOverrun =>
-                new AttemptResult.GiveUp("more was written to the slots than can be kept while they are copied: move fewer at a time"),
+                new TransferAttemptResult.PermanentFailure("more was written to the slots than can be kept while they are copied: move fewer at a time"),
             Copying => Copy(),
             Following => Follow(),
             AwaitingReplica when isAnswered => OnReplicaCount(),
-            HandingOver when isAnswered => new AttemptResult.Delivered(),
+            HandingOver when isAnswered => new TransferAttemptResult.KeysDelivered(),
             AwaitingReplica or HandingOver when Now - _history.HeldSince >= HoldMaxMs =>
-                new AttemptResult.Retry("the target has not confirmed everything in time"),
+                new TransferAttemptResult.RetryableFailure("the target has not confirmed everything in time"),
             _ => null,
         };
     }
@@ -124,7 +124,7 @@ internal sealed class TransferAttempt
         _feed.Send("CLUSTER", "IMPORTSLOTS", "START", _move.Id);
     }
 
-    private AttemptResult? OnError(string error)
+    private TransferAttemptResult? OnError(string error)
     {
         var reason = $"the target says: {error}";
 
@@ -139,13 +139,13 @@ internal sealed class TransferAttempt
         if (!_history.IsMsetRefused && error.Contains("'mset'", StringComparison.OrdinalIgnoreCase))
         {
             _history.IsMsetRefused = true;
-            return new AttemptResult.Retry(reason);
+            return new TransferAttemptResult.RetryableFailure(reason);
         }
 
-        return TargetErrors.AdviceFor(error) is { } advice ? new AttemptResult.GiveUp($"{reason} ({advice})") : new AttemptResult.Retry(reason);
+        return TargetErrors.AdviceFor(error) is { } advice ? new TransferAttemptResult.PermanentFailure($"{reason} ({advice})") : new TransferAttemptResult.RetryableFailure(reason);
     }
 
-    private AttemptResult? AskForFacts()
+    private TransferAttemptResult? AskForFacts()
     {
         _feed.SendProbe();
         _feed.Ask("INFO", "memory", "replication", "keyspace");
@@ -153,10 +153,10 @@ internal sealed class TransferAttempt
         return null;
     }
 
-    private AttemptResult? Check()
+    private TransferAttemptResult? Check()
     {
         // A user without permission for INFO can still move slots. A full target then answers OOM.
-        _target = _feed.Answer.StartsWith('-') ? new TargetFacts(RoomBytes: null, _host.Quorum.IsOn) : TargetFacts.Read(_feed.Answer);
+        _target = _feed.Answer.StartsWith('-') ? new MoveTargetInfo(RoomBytes: null, _host.Quorum.IsOn) : MoveTargetInfo.Read(_feed.Answer);
         if (_target.Refusal(_host.Engine.Store.UsedMemory) is null)
         {
             BeginCopy();
@@ -168,7 +168,7 @@ internal sealed class TransferAttempt
         return null;
     }
 
-    private AttemptResult.GiveUp? Measure()
+    private TransferAttemptResult.PermanentFailure? Measure()
     {
         _size ??= new SlotMoveSizer(_host.Engine.Store, _move);
         if (_size.Continue() is not { } bytes)
@@ -180,7 +180,7 @@ internal sealed class TransferAttempt
 
         if (_target.Refusal(bytes) is { } refusal)
         {
-            return new AttemptResult.GiveUp(refusal);
+            return new TransferAttemptResult.PermanentFailure(refusal);
         }
 
         BeginCopy();
@@ -205,7 +205,7 @@ internal sealed class TransferAttempt
         _host.Engine.Slots.SetOwnMove(_move, _host.NowMs);
     }
 
-    private AttemptResult? Copy()
+    private TransferAttemptResult? Copy()
     {
         if (!_feed.HasRoom)
         {
@@ -231,7 +231,7 @@ internal sealed class TransferAttempt
         _catchUpSince = Now;
     }
 
-    private AttemptResult? Follow()
+    private TransferAttemptResult? Follow()
     {
         _feed.SendWrites();
 
@@ -273,7 +273,7 @@ internal sealed class TransferAttempt
         }
     }
 
-    private AttemptResult? OnReplicaCount()
+    private TransferAttemptResult? OnReplicaCount()
     {
         var answer = _feed.Answer.TrimEnd();
         if (answer.StartsWith('-'))

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Moves;
 /// <param name="state">The slot move's state at its source.</param>
 /// <param name="step">Advances the current slot transfer attempt.</param>
 /// <param name="tick">Checks the move's timeouts, then advances the attempt.</param>
-internal sealed class TransferPacer(MoveHost host, ExportState state, Action step, Action tick) : IKeyspaceWork, IThreadPoolWorkItem
+internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Action step, Action tick) : IKeyspaceWork, IThreadPoolWorkItem
 {
     /// <summary>The pause between two pieces of a key copy, about as long as one piece takes. On a small machine, two masters copying at full speed would leave no processor time for clients.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(1);

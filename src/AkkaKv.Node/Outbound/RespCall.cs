@@ -19,9 +19,9 @@ internal sealed class RespCall : IReplyListener
     private readonly TrafficCounters _traffic;
     private readonly List<byte[]> _replies = [];
     private readonly Queue<string[]> _logins;
-    private CallConnection? _connection;
+    private RespCallConnection? _connection;
     private IDisposable? _timer;
-    private CallStage _stage;
+    private RespCallStage _stage;
     private int _preambleSent;
     private long _expectedSentBytes;
     private bool _isOver;
@@ -52,10 +52,10 @@ internal sealed class RespCall : IReplyListener
     void IReplyListener.OnReply(byte[] reply)
     {
         OutputBuffer? next = null;
-        CallConnection? connection;
+        RespCallConnection? connection;
         lock (_gate)
         {
-            if (_isOver || _stage is CallStage.Refused or CallStage.Answered)
+            if (_isOver || _stage is RespCallStage.Refused or RespCallStage.Answered)
             {
                 return;
             }
@@ -66,7 +66,7 @@ internal sealed class RespCall : IReplyListener
                 _logins.Clear();
             }
 
-            if (_stage == CallStage.Preamble && (reply[0] != '-' || _logins.Count > 0))
+            if (_stage == RespCallStage.Preamble && (reply[0] != '-' || _logins.Count > 0))
             {
                 next = TakeNextOutput();
             }
@@ -92,16 +92,16 @@ internal sealed class RespCall : IReplyListener
     private bool IsLast(byte[] reply)
     {
         _replies.Add(reply);
-        if (_stage == CallStage.Preamble)
+        if (_stage == RespCallStage.Preamble)
         {
-            _stage = CallStage.Refused;
+            _stage = RespCallStage.Refused;
         }
         else if (_replies.Count == _request.ReplyCount)
         {
-            _stage = CallStage.Answered;
+            _stage = RespCallStage.Answered;
         }
 
-        return _stage is CallStage.Refused or CallStage.Answered;
+        return _stage is RespCallStage.Refused or RespCallStage.Answered;
     }
 
     private void OnConnected(ConnectResult result)
@@ -112,7 +112,7 @@ internal sealed class RespCall : IReplyListener
             return;
         }
 
-        CallConnection connection;
+        RespCallConnection connection;
         OutputBuffer first;
         lock (_gate)
         {
@@ -122,7 +122,7 @@ internal sealed class RespCall : IReplyListener
                 return;
             }
 
-            _connection = connection = new CallConnection(result.Socket, _traffic, _request.LineLengthMax, this);
+            _connection = connection = new RespCallConnection(result.Socket, _traffic, _request.LineLengthMax, this);
             first = TakeNextOutput();
         }
 
@@ -144,8 +144,8 @@ internal sealed class RespCall : IReplyListener
     private OutputBuffer TakeNextOutput()
     {
         var output = new OutputBuffer();
-        _stage = _logins.Count > 0 || _preambleSent < _request.Preamble.Count ? CallStage.Preamble : CallStage.Sending;
-        if (_stage == CallStage.Preamble)
+        _stage = _logins.Count > 0 || _preambleSent < _request.Preamble.Count ? RespCallStage.Preamble : RespCallStage.Sending;
+        if (_stage == RespCallStage.Preamble)
         {
             RequestWriter.Write(output, _logins.TryDequeue(out var login) ? login : _request.Preamble[_preambleSent++]);
         }
@@ -202,9 +202,9 @@ internal sealed class RespCall : IReplyListener
             }
 
             _isOver = true;
-            if (_stage == CallStage.Sending && _traffic.Sent >= _expectedSentBytes)
+            if (_stage == RespCallStage.Sending && _traffic.Sent >= _expectedSentBytes)
             {
-                _stage = CallStage.Receiving;
+                _stage = RespCallStage.Receiving;
             }
         }
 

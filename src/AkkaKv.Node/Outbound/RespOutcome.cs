@@ -4,15 +4,15 @@ namespace AkkaKv.Node.Outbound;
 
 /// <summary>The result of a <see cref="RespCall"/>.</summary>
 /// <param name="Stage">The last stage that the request to the other server reached.</param>
-/// <param name="Replies">The raw replies received so far; after <see cref="CallStage.Refused"/>, the error.</param>
+/// <param name="Replies">The raw replies received so far; after <see cref="RespCallStage.Refused"/>, the error.</param>
 /// <param name="Error">The failure to connect, or a <see cref="TimeoutException"/>; otherwise null.</param>
-internal sealed record RespOutcome(CallStage Stage, IReadOnlyList<byte[]> Replies, Exception? Error)
+internal sealed record RespOutcome(RespCallStage Stage, IReadOnlyList<byte[]> Replies, Exception? Error)
 {
     /// <summary>Whether the peer may have executed the commands. If false, it has certainly executed none of them.</summary>
-    public bool WasSent => Stage >= CallStage.Sending;
+    public bool WasSent => Stage >= RespCallStage.Sending;
 
     /// <summary>The reply to the last command, or the error that a login or setup command got; null if neither has come.</summary>
-    public RespValue? Answer => Stage is CallStage.Answered or CallStage.Refused ? Parse(Replies[^1]) : null;
+    public RespValue? Answer => Stage is RespCallStage.Answered or RespCallStage.Refused ? Parse(Replies[^1]) : null;
 
     /// <summary>Parses a raw reply from <see cref="Replies"/>; null if the reply is malformed.</summary>
     public static RespValue? Parse(byte[] reply)
@@ -23,7 +23,7 @@ internal sealed record RespOutcome(CallStage Stage, IReadOnlyList<byte[]> Replie
 }
 
 /// <summary>The stages of a <see cref="RespCall"/>, in their order.</summary>
-internal enum CallStage
+internal enum RespCallStage
 {
     /// <summary>The connection to the other server is not established yet.</summary>
     Connecting,

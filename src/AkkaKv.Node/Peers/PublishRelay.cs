@@ -5,7 +5,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Peers;
 
 /// <summary>
-/// Forwards messages published on this node to the data nodes that do not get them by replication, within each node's <see cref="PublishWindow"/>.
+/// Forwards messages published on this node to the data nodes that do not get them by replication, within each node's <see cref="PublishFlowControl"/>.
 /// </summary>
 /// <param name="links">Provides the mailboxes of the other nodes.</param>
 /// <param name="members">The other nodes of the cluster.</param>
@@ -15,7 +15,7 @@ namespace AkkaKv.Node.Peers;
 internal sealed class PublishRelay(
     IClusterLinks links, ClusterNodes members, NodeMessenger messenger, Func<long, object> createProbe, Action<HostPort, long> warnOfDrops)
 {
-    private readonly Dictionary<HostPort, (PublishWindow Window, IMailbox Mailbox)> _targets = [];
+    private readonly Dictionary<HostPort, (PublishFlowControl Window, IMailbox Mailbox)> _targets = [];
 
     /// <summary>Forwards a message that a client of this node has published.</summary>
     public void Publish(MessagePublished message)
@@ -58,7 +58,7 @@ internal sealed class PublishRelay(
     {
         if (!_targets.TryGetValue(node, out var target))
         {
-            _targets[node] = target = (new PublishWindow(), links.At(node, ActorNames.Node));
+            _targets[node] = target = (new PublishFlowControl(), links.At(node, ActorNames.Node));
         }
 
         if (!target.Window.TrySend(message.Channel.Length + message.Payload.Length))
@@ -74,7 +74,7 @@ internal sealed class PublishRelay(
         Probe(target.Window, target.Mailbox, again: false);
     }
 
-    private void Probe(PublishWindow window, IMailbox mailbox, bool again)
+    private void Probe(PublishFlowControl window, IMailbox mailbox, bool again)
     {
         if (window.TakeProbe(again) is { } position)
         {

@@ -8,7 +8,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Placement;
 
 /// <summary>
-/// Before a data node stops, asks the sentinels repeatedly until they confirm that its shard can do without it. <see cref="LeaveWait"/> decides when to give
+/// Before a data node stops, asks the sentinels repeatedly until they confirm that its shard can do without it. <see cref="StopPermissionWait"/> decides when to give
 /// up.
 /// </summary>
 internal sealed class NodeDeparture(
@@ -24,7 +24,7 @@ internal sealed class NodeDeparture(
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(300);
 
     private IMailbox? _asker;
-    private LeaveWait? _wait;
+    private StopPermissionWait? _wait;
     private bool _hasWarned;
     private bool _hasLoggedWait;
 
@@ -34,9 +34,9 @@ internal sealed class NodeDeparture(
     private long Now => machine.Clock.MonotonicMs;
 
     /// <summary>Starts asking whether the node may stop. The verdict is posted to <paramref name="asker"/>.</summary>
-    public void Begin(AskToLeave ask, IMailbox asker)
+    public void Begin(AwaitLeavePermission ask, IMailbox asker)
     {
-        var wait = _wait = new LeaveWait(ask.SinceMs, (long)timeout.TotalMilliseconds, Now);
+        var wait = _wait = new StopPermissionWait(ask.SinceMs, (long)timeout.TotalMilliseconds, Now);
         if (settings.IsSpare || timeout == TimeSpan.Zero)
         {
             asker.Post(LeaveVerdict.Go);
@@ -92,12 +92,12 @@ internal sealed class NodeDeparture(
         }
     }
 
-    private void Ask(LeaveWait wait)
+    private void Ask(StopPermissionWait wait)
     {
         var step = wait.Next(Now);
-        if (step is LeaveStep.StopAfterTimeout or LeaveStep.StopAlone)
+        if (step is StopPermissionStep.StopAfterTimeout or StopPermissionStep.StopAlone)
         {
-            log.Warning(step == LeaveStep.StopAlone
+            log.Warning(step == StopPermissionStep.StopAlone
                 ? "This node stops and keeps its shard assignment and its files: no sentinel answers, and no other shard keeps running"
                 : "This node stops before other nodes have taken over its shard's data: akkakv.leave-timeout is over. "
                     + "Start it again, or another one with its files");
@@ -105,7 +105,7 @@ internal sealed class NodeDeparture(
             return;
         }
 
-        if (step == LeaveStep.WarnAndAskAll && !_hasWarned)
+        if (step == StopPermissionStep.WarnAndAskAll && !_hasWarned)
         {
             log.Warning("No sentinel answers, so this node's slots cannot move. It waits until akkakv.leave-timeout is over: "
                 + "start the sentinels, or send a second signal to end it now");
@@ -115,7 +115,7 @@ internal sealed class NodeDeparture(
         var asked = new LeavePermissionRequest(
             settings.Gateway.ReachableHost, settings.Gateway.ReachablePort, settings.Replication.MasterName, wait.WaitedMs(Now));
         sentinels.TellAll(asked);
-        if (step != LeaveStep.AskSentinels)
+        if (step != StopPermissionStep.AskSentinels)
         {
             AskOtherDataNodes(asked);
         }

@@ -16,4 +16,4 @@ internal sealed record VerifiedAssignment(ShardAssignmentNotice Assignment);
 /// Asks whether a stopping node may leave. Answered with a <see cref="LeaveVerdict"/> once it may; never with <see cref="LeaveVerdict.Stay"/>.
 /// </summary>
 /// <param name="SinceMs">When the stop was requested, by <see cref="IClock.MonotonicMs"/>.</param>
-internal sealed record AskToLeave(long SinceMs);
+internal sealed record AwaitLeavePermission(long SinceMs);

@@ -20,7 +20,7 @@ internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
     {
         if (feed.TryWake())
         {
-            actor.Post(ReplicaMessage.Wake.Instance);
+            actor.Post(ReplicaMessage.StreamAppended.Instance);
         }
     }
 

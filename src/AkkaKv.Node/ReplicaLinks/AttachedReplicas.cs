@@ -43,8 +43,8 @@ internal sealed class AttachedReplicas
         Func<int> streamDatabase)
     {
         (_context, _history, _quorum, _settings, _directory) = (context, history, quorum, settings, directory);
-        FullSyncs = new FullSyncs(context, this, history, fullSync, streamDatabase);
-        ObserverSyncs = new FullSyncs(context, this, history, fullSync with { DelayMs = 0 }, streamDatabase);
+        FullSyncs = new FullSyncCoordinator(context, this, history, fullSync, streamDatabase);
+        ObserverSyncs = new FullSyncCoordinator(context, this, history, fullSync with { DelayMs = 0 }, streamDatabase);
         Refusals = new IncompatibleReplicas(context, history);
     }
 
@@ -72,10 +72,10 @@ internal sealed class AttachedReplicas
     public TrafficCounters Traffic { get; } = new();
 
     /// <summary>The full resynchronisations that are under way or waited for.</summary>
-    public FullSyncs FullSyncs { get; }
+    public FullSyncCoordinator FullSyncs { get; }
 
     /// <summary>The full resynchronisations of observers. They get separate snapshots, so that a slow observer delays no replica.</summary>
-    public FullSyncs ObserverSyncs { get; }
+    public FullSyncCoordinator ObserverSyncs { get; }
 
     /// <summary>Whether an observer of the replication stream has ever attached.</summary>
     public bool WasObserved { get; private set; }
@@ -195,7 +195,7 @@ internal sealed class AttachedReplicas
         if (Refusal(feed.Name, feed.Session.Handshake, feed.Dialect, request.Asked, request.Offset) is { } refusal && !request.IsTakeover)
         {
             replica.Actor.Post(
-                new ReplicaMessage.Refuse(dialect is null ? $"{refusal}. The master cannot ask this replica for its version on its own port" : refusal));
+                new ReplicaMessage.RefuseReplicaSync(dialect is null ? $"{refusal}. The master cannot ask this replica for its version on its own port" : refusal));
             return;
         }
 
@@ -203,17 +203,17 @@ internal sealed class AttachedReplicas
     }
 
     /// <summary>Opens the replica's cursor on the stream after <paramref name="offset"/>, and lets its actor start sending.</summary>
-    public void BeginFeed(AttachedReplica replica, ReplicaInput.Decided decided, long offset)
+    public void BeginFeed(AttachedReplica replica, ReplicaInput.PsyncDecided decided, long offset)
     {
         replica.Feed.Cursor = _history.Buffer.OpenCursor(offset, Settings.LagHardMax);
-        replica.Actor.Post(new ReplicaMessage.Begin(decided, replica.Feed.Cursor));
+        replica.Actor.Post(new ReplicaMessage.BeginReplicaSync(decided, replica.Feed.Cursor));
     }
 
     /// <summary>The attached replica with the given session number, or null.</summary>
     public AttachedReplica? Find(long number) => _replicas.GetValueOrDefault(number);
 
     /// <summary>The queue in which a replica or observer gets its snapshot.</summary>
-    public FullSyncs SyncsOf(ReplicaFeed feed) => feed.Session.Handshake.IsObserver ? ObserverSyncs : FullSyncs;
+    public FullSyncCoordinator SyncsOf(ReplicaFeed feed) => feed.Session.Handshake.IsObserver ? ObserverSyncs : FullSyncs;
 
     /// <summary>Handles REPLCONF ACK, by which a replica confirms a replication offset.</summary>
     public void Acknowledge(ClientSession session, long offset)
@@ -228,7 +228,7 @@ internal sealed class AttachedReplicas
         _quorum?.Acknowledged(session.Id, offset);
         if (replica.Feed.Streamer is null)
         {
-            replica.Actor.Post(new ReplicaMessage.Acked(offset));
+            replica.Actor.Post(new ReplicaMessage.OffsetAcknowledged(offset));
         }
         else
         {
@@ -362,7 +362,7 @@ internal sealed class AttachedReplicas
         var tls = feed.Connection.IsTls ? Access?.Tls : null;
         ReplicaDialect.Ask(
             _context.Machine, host, handshake.ListeningPort, tls,
-            dialect => _context.Actors.Keyspace.Post(new ReplicaWork.DialectFound(this, feed, dialect, request)));
+            dialect => _context.Actors.Keyspace.Post(new ReplicaKeyspaceWork.DialectProbeFinished(this, feed, dialect, request)));
     }
 
     private void Serve(AttachedReplica replica, ReplicationId asked, long offset)
@@ -375,7 +375,7 @@ internal sealed class AttachedReplicas
         Log(feed.Name, decision);
         if (decision.IsContinue)
         {
-            BeginFeed(replica, new ReplicaInput.Decided(decision, _history.Id, _history.Offset), decision.Offset);
+            BeginFeed(replica, new ReplicaInput.PsyncDecided(decision, _history.Id, _history.Offset), decision.Offset);
         }
         else
         {

@@ -67,7 +67,7 @@ internal sealed class FollowedMaster
     {
         if (Offsets.SetKept(offset) && offset is { } reached && IsLinkUp)
         {
-            _upstream.Post(new UpstreamMessage.Fsynced(_generation, reached));
+            _upstream.Post(new UpstreamMessage.OffsetFsynced(_generation, reached));
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed class FollowedMaster
     {
         if (Offsets.SetFsynced(offset))
         {
-            _upstream.Post(new UpstreamMessage.Fsynced(_generation, _history.Offset));
+            _upstream.Post(new UpstreamMessage.OffsetFsynced(_generation, _history.Offset));
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class FollowedMaster
         _isHeld = false;
         if (_settings is { } settings)
         {
-            _upstream.Post(new UpstreamMessage.Follow(_generation, _settings = WithIdentity(settings)));
+            _upstream.Post(new UpstreamMessage.StartFollowingMaster(_generation, _settings = WithIdentity(settings)));
         }
     }
 
@@ -101,7 +101,7 @@ internal sealed class FollowedMaster
         RenewSession(nowMs, Session.Database);
         if (!_isHeld)
         {
-            _upstream.Post(new UpstreamMessage.Follow(_generation, _settings));
+            _upstream.Post(new UpstreamMessage.StartFollowingMaster(_generation, _settings));
         }
     }
 
@@ -114,14 +114,14 @@ internal sealed class FollowedMaster
         }
 
         _settings = change(_settings);
-        _upstream.Post(new UpstreamMessage.Change(_generation, _settings));
+        _upstream.Post(new UpstreamMessage.ChangeLinkSettings(_generation, _settings));
     }
 
     /// <summary>Changes link settings like <see cref="Change"/>, for settings that may have made the link to the master fail: a link that is down retries at once. A link that is up stays connected, as in Redis.</summary>
     public void ChangeAccess(Func<UpstreamSettings, UpstreamSettings> change)
     {
         Change(change);
-        _upstream.Post(new UpstreamMessage.TryAgain(_generation));
+        _upstream.Post(new UpstreamMessage.RetryConnectNow(_generation));
     }
 
     /// <inheritdoc cref="UpstreamInput.EndBackOff"/>
@@ -129,7 +129,7 @@ internal sealed class FollowedMaster
     {
         if (!IsLinkUp)
         {
-            _upstream.Post(new UpstreamMessage.EndBackOff(_generation));
+            _upstream.Post(new UpstreamMessage.EndReconnectBackoff(_generation));
         }
     }
 
@@ -140,7 +140,7 @@ internal sealed class FollowedMaster
         _generation++;
         IsLinkUp = false;
         Session.End();
-        _upstream.Post(UpstreamMessage.Unfollow.Instance);
+        _upstream.Post(UpstreamMessage.StopFollowingMaster.Instance);
     }
 
     /// <summary>The link to the master as INFO shows it; null if this node is a master.</summary>
@@ -177,7 +177,7 @@ internal sealed class FollowedMaster
     {
         if (generation == _generation)
         {
-            _upstream.Post(new UpstreamMessage.Position(
+            _upstream.Post(new UpstreamMessage.ResyncPosition(
                 generation, _history.Id, _history.Offset, _quorum.Introduce() is { } member ? member with { HasKeys = _quorum.HasKeys } : null));
         }
     }
@@ -211,7 +211,7 @@ internal sealed class FollowedMaster
     /// Creates a store for the master's snapshot, configured like the node's own. It keeps the node's hash seed unless the snapshot has one. Called by the
     /// link's actor.
     /// </summary>
-    public SnapshotLoad BeginLoad(UpstreamEffect.BeginLoad begin)
+    public SnapshotLoad BeginLoad(UpstreamEffect.BeginSnapshotLoad begin)
     {
         var engine = _context.Engine;
         var use = engine.KeyUseAt(_context.Machine.Clock.UnixMs());
@@ -261,7 +261,7 @@ internal sealed class FollowedMaster
         Session.Failed.Forget();
         _listener.DataAdopted();
         Offsets.DataReplaced();
-        _upstream.Post(new UpstreamMessage.Adopted(generation, old));
+        _upstream.Post(new UpstreamMessage.SnapshotInstalled(generation, old));
     }
 
     /// <summary>Called when the link to the master has gone up or down. When it goes down, an incomplete transaction is dropped; the master sends it again.</summary>
@@ -287,7 +287,7 @@ internal sealed class FollowedMaster
     {
         if (commands.Generation == _generation && Session.Apply(commands, nowMs))
         {
-            _upstream.Post(new UpstreamMessage.Applied(commands));
+            _upstream.Post(new UpstreamMessage.MasterCommandsApplied(commands));
         }
     }
 
@@ -295,7 +295,7 @@ internal sealed class FollowedMaster
     private UpstreamSettings WithIdentity(UpstreamSettings settings) =>
         settings with { HashSeedMark = HashSeedFingerprint.Of(_context.Engine.Store.HashSeed), ShardName = _context.Engine.Cluster?.ShardName ?? "" };
 
-    private void GiveUp(string reason) => _upstream.Post(new UpstreamMessage.GiveUp(_generation, reason));
+    private void GiveUp(string reason) => _upstream.Post(new UpstreamMessage.DropMasterConnection(_generation, reason));
 
     private void RenewSession(long nowMs, int database) => Session.Renew($"{_settings!.Host}:{_settings.Port}", database, nowMs);
 }

@@ -16,7 +16,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     private const long LineIntervalMs = 60_000;
     private const long ForgetAfterMs = 600_000;
 
-    private readonly Dictionary<(string Replica, Dialect Dialect), Rejection> _incidents = [];
+    private readonly Dictionary<(string Replica, Dialect Dialect), ReplicaRejection> _incidents = [];
 
     private long Now => context.MonotonicMs;
 
@@ -148,7 +148,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         return entry.Exists && Dialects.FeatureOf(entry) == key.Feature;
     }
 
-    private Rejection Note(string replica, Dialect dialect, IncompatibleKey obstacle)
+    private ReplicaRejection Note(string replica, Dialect dialect, IncompatibleKey obstacle)
     {
         if (!_incidents.TryGetValue((replica, dialect), out var incident))
         {
@@ -157,14 +157,14 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
                 _incidents.Remove(old.Key);
             }
 
-            _incidents[(replica, dialect)] = incident = new Rejection(obstacle);
+            _incidents[(replica, dialect)] = incident = new ReplicaRejection(obstacle);
         }
 
         (incident.Obstacle, incident.NotedAtMs) = (obstacle, Now);
         return incident;
     }
 
-    private sealed class Rejection(IncompatibleKey obstacle)
+    private sealed class ReplicaRejection(IncompatibleKey obstacle)
     {
         public IncompatibleKey Obstacle { get; set; } = obstacle;
 

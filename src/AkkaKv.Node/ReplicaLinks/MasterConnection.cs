@@ -24,7 +24,7 @@ internal sealed class MasterConnection : TcpConnection
         : base(connected, traffic)
     {
         (_owner, _machine) = (owner, machine);
-        var received = new UpstreamMessage.Received(this);
+        var received = new UpstreamMessage.MasterBytesReceived(this);
         _announce = () => owner.Post(received);
     }
 
@@ -46,7 +46,7 @@ internal sealed class MasterConnection : TcpConnection
         return status == ParseStatus.Error ? _parser.ErrorMessage : null;
     }
 
-    /// <summary>Resumes receiving from the master. New bytes are reported by <see cref="UpstreamMessage.Received"/>.</summary>
+    /// <summary>Resumes receiving from the master. New bytes are reported by <see cref="UpstreamMessage.MasterBytesReceived"/>.</summary>
     public void Resume(bool isStreaming)
     {
         _isStreaming = isStreaming;
@@ -72,5 +72,5 @@ internal sealed class MasterConnection : TcpConnection
     }
 
     /// <inheritdoc/>
-    protected override void OnClosed() => _machine.Workers.Run(() => _owner.Post(new UpstreamMessage.Closed(this)));
+    protected override void OnClosed() => _machine.Workers.Run(() => _owner.Post(new UpstreamMessage.MasterConnectionClosed(this)));
 }

@@ -15,10 +15,10 @@ internal sealed class NewerSyntaxDetector(Dialect dialect)
 
     private readonly bool _isRedis8 = dialect.Core() is Dialect.Redis88 or Dialect.Current;
     private readonly bool _isValkey9 = dialect.Core() is Dialect.Valkey9 or Dialect.Current;
-    private Expected _expected;
+    private ExpectedArgument _expected;
     private long _nextIndex;
 
-    private enum Expected
+    private enum ExpectedArgument
     {
         Nothing,
         SetOption,
@@ -61,20 +61,20 @@ internal sealed class NewerSyntaxDetector(Dialect dialect)
         KeyIndex = name is "BITOP" or "MSETEX" ? 2 : 1;
         (_expected, _nextIndex) = name switch
         {
-            "SET" => (Expected.SetOption, 3),
-            "JSON.SET" => (Expected.DocumentOption, 4),
-            "BITOP" => (Expected.BitOperation, 1),
-            "ZUNIONSTORE" or "ZINTERSTORE" => (Expected.KeyCount, 2),
-            "GEOSEARCHSTORE" => (Expected.GeoOption, 3),
-            "XADD" or "XTRIM" => (Expected.TrimOption, 2),
-            "HSETEX" => (Expected.HashSetOption, 2),
-            "HPEXPIREAT" => (Expected.Fields, 3),
-            _ => (Expected.Nothing, 0),
+            "SET" => (ExpectedArgument.SetOption, 3),
+            "JSON.SET" => (ExpectedArgument.DocumentOption, 4),
+            "BITOP" => (ExpectedArgument.BitOperation, 1),
+            "ZUNIONSTORE" or "ZINTERSTORE" => (ExpectedArgument.KeyCount, 2),
+            "GEOSEARCHSTORE" => (ExpectedArgument.GeoOption, 3),
+            "XADD" or "XTRIM" => (ExpectedArgument.TrimOption, 2),
+            "HSETEX" => (ExpectedArgument.HashSetOption, 2),
+            "HPEXPIREAT" => (ExpectedArgument.Fields, 3),
+            _ => (ExpectedArgument.Nothing, 0),
         };
     }
 
     /// <summary>Whether the argument at this index can be an option. Keys, members and values are skipped, whatever they look like.</summary>
-    public bool Wants(int index) => _expected != Expected.Nothing && index == _nextIndex;
+    public bool Wants(int index) => _expected != ExpectedArgument.Nothing && index == _nextIndex;
 
     /// <summary>Reads the first bytes of an argument for which <see cref="Wants"/> is true.</summary>
     public void Read(ReadOnlySpan<byte> argument)
@@ -82,22 +82,22 @@ internal sealed class NewerSyntaxDetector(Dialect dialect)
         var word = Upper(argument, stackalloc char[WordLengthMax]);
         if (!Knows(word))
         {
-            UnknownOption = _expected == Expected.OptionAfterFields ? "with an option after its fields" : word.ToString();
+            UnknownOption = _expected == ExpectedArgument.OptionAfterFields ? "with an option after its fields" : word.ToString();
         }
 
         (_expected, var skipped) = _expected switch
         {
-            Expected.SetOption when word.StartsWith("IF") => (_expected, 1L),
-            Expected.GeoOption when word is "FROMMEMBER" => (_expected, 1),
-            Expected.KeyCount => (Expected.AggregateOption, Count(argument)),
-            Expected.TrimOption when word is "MAXLEN" or "MINID" or "LIMIT" => (Expected.TrimOperand, 0),
-            Expected.TrimOption when word is not "NOMKSTREAM" => (Expected.Nothing, 0),
-            Expected.TrimOperand when word is not ("=" or "~") => (Expected.TrimOption, 0),
-            Expected.HashSetOption when word is "FIELDS" => (Expected.PairCount, 0),
-            Expected.Fields when word is "FIELDS" => (Expected.FieldCount, 0),
-            Expected.FieldCount => (Expected.OptionAfterFields, Count(argument)),
-            Expected.PairCount => (Expected.OptionAfterFields, 2 * Count(argument)),
-            Expected.BitOperation => (Expected.Nothing, 0),
+            ExpectedArgument.SetOption when word.StartsWith("IF") => (_expected, 1L),
+            ExpectedArgument.GeoOption when word is "FROMMEMBER" => (_expected, 1),
+            ExpectedArgument.KeyCount => (ExpectedArgument.AggregateOption, Count(argument)),
+            ExpectedArgument.TrimOption when word is "MAXLEN" or "MINID" or "LIMIT" => (ExpectedArgument.TrimOperand, 0),
+            ExpectedArgument.TrimOption when word is not "NOMKSTREAM" => (ExpectedArgument.Nothing, 0),
+            ExpectedArgument.TrimOperand when word is not ("=" or "~") => (ExpectedArgument.TrimOption, 0),
+            ExpectedArgument.HashSetOption when word is "FIELDS" => (ExpectedArgument.PairCount, 0),
+            ExpectedArgument.Fields when word is "FIELDS" => (ExpectedArgument.FieldCount, 0),
+            ExpectedArgument.FieldCount => (ExpectedArgument.OptionAfterFields, Count(argument)),
+            ExpectedArgument.PairCount => (ExpectedArgument.OptionAfterFields, 2 * Count(argument)),
+            ExpectedArgument.BitOperation => (ExpectedArgument.Nothing, 0),
             _ => (_expected, 0),
         };
         _nextIndex += 1 + skipped;
@@ -105,15 +105,15 @@ internal sealed class NewerSyntaxDetector(Dialect dialect)
 
     private bool Knows(ReadOnlySpan<char> word) => _expected switch
     {
-        Expected.SetOption when word is "IFEQ" => _isRedis8 || _isValkey9,
-        Expected.SetOption when word is "IFNE" or "IFDEQ" or "IFDNE" => _isRedis8,
-        Expected.DocumentOption when word is "FPHA" => _isRedis8,
-        Expected.BitOperation when word is "DIFF" or "DIFF1" or "ANDOR" or "ONE" => _isRedis8,
-        Expected.AggregateOption when word is "COUNT" => _isRedis8,
-        Expected.TrimOption when word is "KEEPREF" or "DELREF" or "ACKED" or "IDMP" or "IDMPAUTO" => _isRedis8,
-        Expected.OptionAfterFields => _isRedis8,
-        Expected.GeoOption when word is "BYPOLYGON" => _isValkey9,
-        Expected.HashSetOption when word is "NX" or "XX" => _isValkey9,
+        ExpectedArgument.SetOption when word is "IFEQ" => _isRedis8 || _isValkey9,
+        ExpectedArgument.SetOption when word is "IFNE" or "IFDEQ" or "IFDNE" => _isRedis8,
+        ExpectedArgument.DocumentOption when word is "FPHA" => _isRedis8,
+        ExpectedArgument.BitOperation when word is "DIFF" or "DIFF1" or "ANDOR" or "ONE" => _isRedis8,
+        ExpectedArgument.AggregateOption when word is "COUNT" => _isRedis8,
+        ExpectedArgument.TrimOption when word is "KEEPREF" or "DELREF" or "ACKED" or "IDMP" or "IDMPAUTO" => _isRedis8,
+        ExpectedArgument.OptionAfterFields => _isRedis8,
+        ExpectedArgument.GeoOption when word is "BYPOLYGON" => _isValkey9,
+        ExpectedArgument.HashSetOption when word is "NX" or "XX" => _isValkey9,
         _ => true,
     };
 

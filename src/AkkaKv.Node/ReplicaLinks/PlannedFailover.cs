@@ -92,13 +92,13 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
                     context.Engine.Pause.IsForFailover = false;
                     role.NoteChange();
                     break;
-                case FailoverEffect.FollowTarget target:
+                case FailoverEffect.ReplicateFromFailoverTarget target:
                     role.Follow(target.Host, target.Port, target.Takeover);
                     break;
-                case FailoverEffect.TakeRoleBack:
+                case FailoverEffect.ResumeMasterRole:
                     role.Promote();
                     break;
-                case FailoverEffect.Announce announce:
+                case FailoverEffect.LogFailoverMessage announce:
                     context.Log.Info("{0}", announce.Text);
                     break;
             }

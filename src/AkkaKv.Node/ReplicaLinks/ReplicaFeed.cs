@@ -23,14 +23,14 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     public ReplicaSession Session { get; } = session;
 
     /// <summary>
-    /// The replica's cursor on the stream, once it has one. The actor receives it in <see cref="ReplicaMessage.Begin"/>. This property belongs to the keyspace.
+    /// The replica's cursor on the stream, once it has one. The actor receives it in <see cref="ReplicaMessage.BeginReplicaSync"/>. This property belongs to the keyspace.
     /// </summary>
     public ReplicationCursor? Cursor { get; set; }
 
     /// <summary>The address and port under which the replica is known.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The set of commands and data types that the replica understands. The keyspace sets it before <see cref="ReplicaMessage.Begin"/>.</summary>
+    /// <summary>The set of commands and data types that the replica understands. The keyspace sets it before <see cref="ReplicaMessage.BeginReplicaSync"/>.</summary>
     public Dialect Dialect { get; set; }
 
     /// <summary>Forty random characters that end the snapshot.</summary>

@@ -66,7 +66,7 @@ internal sealed class ReplicaFeeder
         _feed.Connection.Drained -= PostDrained;
         _feed.Connection.Close();
         _spool?.Dispose();
-        _keyspace.Post(new ReplicaWork.Stopped(_replicas, _feed));
+        _keyspace.Post(new ReplicaKeyspaceWork.ReplicaActorStopped(_replicas, _feed));
     }
 
     /// <summary>
@@ -103,26 +103,26 @@ internal sealed class ReplicaFeeder
         using var held = _gate.EnterScope();
         switch (message)
         {
-            case ReplicaMessage.Wake:
+            case ReplicaMessage.StreamAppended:
                 OnWake();
                 break;
-            case ReplicaMessage.Acked acked:
-                Step(new ReplicaInput.Acked(acked.Offset));
+            case ReplicaMessage.OffsetAcknowledged acked:
+                Step(new ReplicaInput.ReplicaAckReceived(acked.Offset));
                 break;
-            case ReplicaMessage.Begin begin:
+            case ReplicaMessage.BeginReplicaSync begin:
                 OnBegin(begin);
                 break;
-            case ReplicaMessage.Refuse refuse:
+            case ReplicaMessage.RefuseReplicaSync refuse:
                 _isRefused = true;
-                Step(new ReplicaInput.Refused(refuse.Error));
+                Step(new ReplicaInput.PsyncRefused(refuse.Error));
                 break;
-            case ReplicaMessage.Piece piece:
+            case ReplicaMessage.SnapshotChunk piece:
                 OnPiece(piece);
                 break;
-            case ReplicaMessage.Drained:
+            case ReplicaMessage.SendQueueDrained:
                 OnDrained();
                 break;
-            case ReplicaMessage.Tick:
+            case ReplicaMessage.ReplicaTimerTick:
                 OnTick();
                 break;
         }
@@ -133,11 +133,11 @@ internal sealed class ReplicaFeeder
     {
         if (Interlocked.Exchange(ref _awaitsDrain, 0) == 1)
         {
-            _actor.Mailbox.Post(ReplicaMessage.Drained.Instance);
+            _actor.Mailbox.Post(ReplicaMessage.SendQueueDrained.Instance);
         }
     }
 
-    private void OnBegin(ReplicaMessage.Begin begin)
+    private void OnBegin(ReplicaMessage.BeginReplicaSync begin)
     {
         _cursor = begin.Cursor;
         _screen = _feed.Dialect == Dialect.Current ? null : new StreamCompatibilityFilter(_feed.Dialect);
@@ -181,7 +181,7 @@ internal sealed class ReplicaFeeder
         }
     }
 
-    private void OnPiece(ReplicaMessage.Piece piece)
+    private void OnPiece(ReplicaMessage.SnapshotChunk piece)
     {
         _awaitsPiece = false;
         _hasLastPiece = piece.IsLast;
@@ -245,7 +245,7 @@ internal sealed class ReplicaFeeder
         Step(ReplicaInput.SnapshotSent.Instance);
     }
 
-    /// <summary>Whether the connection can take more of the snapshot. If not, <see cref="ReplicaMessage.Drained"/> follows when it can.</summary>
+    /// <summary>Whether the connection can take more of the snapshot. If not, <see cref="ReplicaMessage.SendQueueDrained"/> follows when it can.</summary>
     private bool TakesMore() => _feed.Connection.UnsentBytes < UnsentMax || !WaitsForNetwork();
 
     /// <summary>Runs an operation on the spooled snapshot. On a disk error it closes the connection and returns false; the replica must reconnect.</summary>
@@ -271,24 +271,24 @@ internal sealed class ReplicaFeeder
         // Yield here, where no client waits for this thread. Otherwise the system would preempt the thread in the middle of a snapshot piece, on the keyspace's turn, and every client would wait for milliseconds.
         _actor.YieldProcessor();
         _awaitsPiece = true;
-        _keyspace.Post(new ReplicaWork.NextPiece(_replicas, _feed));
+        _keyspace.Post(new ReplicaKeyspaceWork.SnapshotChunkRequest(_replicas, _feed));
     }
 
     private void OnTick()
     {
         if (_feed.TakeAck() is { } ackedAtMs)
         {
-            _feed.Session.Step(ackedAtMs, ReplicaInput.Alive.Instance, []);
+            _feed.Session.Step(ackedAtMs, ReplicaInput.KeepAliveReceived.Instance, []);
         }
 
         var taken = _snapshotBytes - _feed.Connection.UnsentBytes;
         if (_sendsSnapshot && taken > _takenBefore)
         {
-            Step(ReplicaInput.Progressed.Instance);
+            Step(ReplicaInput.SnapshotProgressed.Instance);
         }
 
         _takenBefore = taken;
-        Step(new ReplicaInput.Tick(_cursor?.CountUnread() ?? 0, _cursor is { IsOverrun: true }));
+        Step(new ReplicaInput.ReplicaSessionTick(_cursor?.CountUnread() ?? 0, _cursor is { IsOverrun: true }));
         Pump();
         ArmTimer();
     }
@@ -298,7 +298,7 @@ internal sealed class ReplicaFeeder
         var delayMs = Math.Max(1, _feed.Session.NextDeadline - _machine.Clock.MonotonicMs);
         if (_feed.Session.State != ReplicaState.Closed)
         {
-            _actor.StartTimer(ReplicaMessage.Tick.Instance, TimeSpan.FromMilliseconds(delayMs));
+            _actor.StartTimer(ReplicaMessage.ReplicaTimerTick.Instance, TimeSpan.FromMilliseconds(delayMs));
         }
     }
 
@@ -316,7 +316,7 @@ internal sealed class ReplicaFeeder
     {
         switch (effect)
         {
-            case ReplicaEffect.Send send:
+            case ReplicaEffect.SendBytesToReplica send:
                 _output.Write(send.Bytes.Span);
                 _feed.Send(_output);
                 break;
@@ -330,19 +330,19 @@ internal sealed class ReplicaFeeder
                 _feed.Streamer = this;
                 Pump();
                 break;
-            case ReplicaEffect.StateChanged changed:
-                _keyspace.Post(new ReplicaWork.StateChanged(_replicas, _feed, changed.State));
+            case ReplicaEffect.ReplicaStateChanged changed:
+                _keyspace.Post(new ReplicaKeyspaceWork.ReplicaStateUpdate(_replicas, _feed, changed.State));
                 break;
-            case ReplicaEffect.Acknowledged:
+            case ReplicaEffect.ReplicaOffsetAcknowledged:
                 // Nothing to do: REPLCONF ACK arrives at the keyspace, which has already recorded it.
                 break;
-            case ReplicaEffect.Close close:
+            case ReplicaEffect.CloseReplicaLink close:
                 Close(close);
                 break;
         }
     }
 
-    private void Close(ReplicaEffect.Close close)
+    private void Close(ReplicaEffect.CloseReplicaLink close)
     {
         // A refused replica comes back every second, and the keyspace has logged why.
         if (!_isRefused)
@@ -367,7 +367,7 @@ internal sealed class ReplicaFeeder
         {
             if (cursor.IsOverrun)
             {
-                Step(new ReplicaInput.Tick(0, true));
+                Step(new ReplicaInput.ReplicaSessionTick(0, true));
                 return;
             }
 
@@ -378,7 +378,7 @@ internal sealed class ReplicaFeeder
 
             if (_screen?.Obstacle is { } obstacle)
             {
-                _keyspace.Post(new ReplicaWork.UnsupportedCommandFound(_replicas, _feed, obstacle, cursor.Offset));
+                _keyspace.Post(new ReplicaKeyspaceWork.UnsupportedCommandFound(_replicas, _feed, obstacle, cursor.Offset));
                 Step(ReplicaInput.UnsupportedCommand.Instance);
                 return;
             }
@@ -408,7 +408,7 @@ internal sealed class ReplicaFeeder
         return true;
     }
 
-    /// <summary>Whether some bytes for the replica are still unsent. If so, <see cref="ReplicaMessage.Drained"/> follows.</summary>
+    /// <summary>Whether some bytes for the replica are still unsent. If so, <see cref="ReplicaMessage.SendQueueDrained"/> follows.</summary>
     private bool WaitsForNetwork()
     {
         if (_feed.Connection.UnsentBytes == 0)

@@ -13,32 +13,32 @@ internal abstract record ReplicaMessage
     /// <summary>
     /// The decision on the replica's PSYNC, and its cursor on the stream. Sent at once for a partial resynchronisation, otherwise when the snapshot begins.
     /// </summary>
-    internal sealed record Begin(ReplicaInput.Decided Decided, ReplicationCursor Cursor) : ReplicaMessage;
+    internal sealed record BeginReplicaSync(ReplicaInput.PsyncDecided Decided, ReplicationCursor Cursor) : ReplicaMessage;
 
     /// <summary>Refuses the replica's PSYNC with the given error.</summary>
-    internal sealed record Refuse(string Error) : ReplicaMessage;
+    internal sealed record RefuseReplicaSync(string Error) : ReplicaMessage;
 
     /// <summary>Notifies the replica's actor that the replication stream has new bytes.</summary>
-    internal sealed record Wake : ReplicaMessage
+    internal sealed record StreamAppended : ReplicaMessage
     {
-        public static readonly Wake Instance = new();
+        public static readonly StreamAppended Instance = new();
     }
 
     /// <summary>The next piece of the snapshot, as the actor has requested.</summary>
-    internal sealed record Piece(OutputBuffer Bytes, bool IsLast) : ReplicaMessage;
+    internal sealed record SnapshotChunk(OutputBuffer Bytes, bool IsLast) : ReplicaMessage;
 
     /// <summary>Notifies the replica's actor that the replica has confirmed the replication stream up to an offset.</summary>
-    internal sealed record Acked(long Offset) : ReplicaMessage;
+    internal sealed record OffsetAcknowledged(long Offset) : ReplicaMessage;
 
     /// <summary>Notifies the replica's actor that all queued bytes have been sent.</summary>
-    internal sealed record Drained : ReplicaMessage
+    internal sealed record SendQueueDrained : ReplicaMessage
     {
-        public static readonly Drained Instance = new();
+        public static readonly SendQueueDrained Instance = new();
     }
 
     /// <summary>The periodic timer message of the replica's actor.</summary>
-    internal sealed record Tick : ReplicaMessage
+    internal sealed record ReplicaTimerTick : ReplicaMessage
     {
-        public static readonly Tick Instance = new();
+        public static readonly ReplicaTimerTick Instance = new();
     }
 }

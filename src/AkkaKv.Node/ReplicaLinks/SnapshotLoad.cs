@@ -26,7 +26,7 @@ internal sealed class SnapshotLoad : IDisposable
     /// <summary>The replication offset at the moment of the snapshot.</summary>
     public long Offset { get; }
 
-    /// <summary>The epoch of the master that sends the snapshot; see <see cref="UpstreamEffect.BeginLoad.MasterEpoch"/>.</summary>
+    /// <summary>The epoch of the master that sends the snapshot; see <see cref="UpstreamEffect.BeginSnapshotLoad.MasterEpoch"/>.</summary>
     public long MasterEpoch { get; init; }
 
     /// <summary>The store with the snapshot's keys loaded so far.</summary>

@@ -43,53 +43,53 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     {
         switch (message)
         {
-            case UpstreamMessage.Received received:
+            case UpstreamMessage.MasterBytesReceived received:
                 OnReceived(received.Connection);
                 break;
-            case UpstreamMessage.Applied applied:
+            case UpstreamMessage.MasterCommandsApplied applied:
                 OnApplied(applied.Commands);
                 break;
-            case UpstreamMessage.Fsynced fsynced when fsynced.Generation == _generation:
+            case UpstreamMessage.OffsetFsynced fsynced when fsynced.Generation == _generation:
                 Step(new UpstreamInput.AckRequested(fsynced.Offset));
                 break;
-            case UpstreamMessage.Follow follow:
+            case UpstreamMessage.StartFollowingMaster follow:
                 OnFollow(follow);
                 break;
-            case UpstreamMessage.Change change:
+            case UpstreamMessage.ChangeLinkSettings change:
                 OnChange(change);
                 break;
-            case UpstreamMessage.TryAgain again when again.Generation == _generation:
-                Step(UpstreamInput.TryAgain.Instance);
+            case UpstreamMessage.RetryConnectNow again when again.Generation == _generation:
+                Step(UpstreamInput.ReconnectNow.Instance);
                 break;
-            case UpstreamMessage.EndBackOff end when end.Generation == _generation:
+            case UpstreamMessage.EndReconnectBackoff end when end.Generation == _generation:
                 Step(UpstreamInput.EndBackOff.Instance);
                 break;
-            case UpstreamMessage.Unfollow:
+            case UpstreamMessage.StopFollowingMaster:
                 Leave();
                 break;
-            case UpstreamMessage.Position position when position.Generation == _generation:
-                Step(new UpstreamInput.Position(position.Id, position.Offset) { Member = position.Member });
+            case UpstreamMessage.ResyncPosition position when position.Generation == _generation:
+                Step(new UpstreamInput.ReplicationPositionReported(position.Id, position.Offset) { Member = position.Member });
                 break;
-            case UpstreamMessage.ConnectEnded ended:
+            case UpstreamMessage.MasterConnectResult ended:
                 OnConnectEnded(ended);
                 break;
-            case UpstreamMessage.Closed closed when closed.Connection == _connection:
-                Step(new UpstreamInput.Disconnected("Connection with master lost."));
+            case UpstreamMessage.MasterConnectionClosed closed when closed.Connection == _connection:
+                Step(new UpstreamInput.DisconnectedFromMaster("Connection with master lost."));
                 break;
-            case UpstreamMessage.Adopted adopted:
+            case UpstreamMessage.SnapshotInstalled adopted:
                 OnAdopted(adopted);
                 break;
-            case UpstreamMessage.GiveUp giveUp when giveUp.Generation == _generation:
-                Step(new UpstreamInput.Disconnected(giveUp.Reason));
+            case UpstreamMessage.DropMasterConnection giveUp when giveUp.Generation == _generation:
+                Step(new UpstreamInput.DisconnectedFromMaster(giveUp.Reason));
                 break;
-            case UpstreamMessage.Tick:
+            case UpstreamMessage.MasterLinkTimerTick:
                 OnTick();
                 break;
         }
     }
 
     /// <summary>Closes the connection and reconnects to the same master, because the connection's state is unknown after an unexpected exception.</summary>
-    public void StartOver() => Step(new UpstreamInput.Disconnected("The link to the master is closed after an internal error"));
+    public void StartOver() => Step(new UpstreamInput.DisconnectedFromMaster("The link to the master is closed after an internal error"));
 
     /// <summary>Called when the actor of the link to the master has stopped.</summary>
     public void Close()
@@ -103,22 +103,22 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     {
         if (_link is not null)
         {
-            Step(UpstreamInput.Stop.Instance);
+            Step(UpstreamInput.StopReplicating.Instance);
         }
 
         _link = null;
         _attempt++;
     }
 
-    private void OnFollow(UpstreamMessage.Follow follow)
+    private void OnFollow(UpstreamMessage.StartFollowingMaster follow)
     {
         Leave();
         _generation = follow.Generation;
         _link = new UpstreamLink(follow.Settings);
-        Step(UpstreamInput.Start.Instance);
+        Step(UpstreamInput.StartReplicating.Instance);
     }
 
-    private void OnChange(UpstreamMessage.Change change)
+    private void OnChange(UpstreamMessage.ChangeLinkSettings change)
     {
         if (change.Generation != _generation || _link is null)
         {
@@ -129,7 +129,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         ArmTimer();
     }
 
-    private void OnConnectEnded(UpstreamMessage.ConnectEnded ended)
+    private void OnConnectEnded(UpstreamMessage.MasterConnectResult ended)
     {
         _connects.Take(ended.Socket);
         if (ended.Attempt != _attempt || _link is null)
@@ -140,13 +140,13 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
 
         if (ended.Socket is null)
         {
-            Step(new UpstreamInput.Disconnected($"Error condition on socket for SYNC: {ended.Problem}"));
+            Step(new UpstreamInput.DisconnectedFromMaster($"Error condition on socket for SYNC: {ended.Problem}"));
             return;
         }
 
         _connection = new MasterConnection(ended.Socket, traffic, actor.Mailbox, _machine);
         _commands = new MasterCommandBatch(master, _generation, _connection);
-        Step(UpstreamInput.Connected.Instance);
+        Step(UpstreamInput.ConnectedToMaster.Instance);
         _isReceiving = _connection is not null;
         _connection?.StartReceiving();
     }
@@ -170,7 +170,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         }
 
         _keyspaceHasBuffer = false;
-        Step(new UpstreamInput.Applied(commands.Offset));
+        Step(new UpstreamInput.OffsetApplied(commands.Offset));
         if (commands.AckRequestedAt >= 0)
         {
             Step(new UpstreamInput.AckRequested(commands.AckRequestedAt));
@@ -182,7 +182,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         }
     }
 
-    private void OnAdopted(UpstreamMessage.Adopted adopted)
+    private void OnAdopted(UpstreamMessage.SnapshotInstalled adopted)
     {
         // Free the old data on a worker, because this thread may serve clients.
         _machine.Workers.Run(adopted.Old.Dispose);
@@ -203,7 +203,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     private void OnTick()
     {
         _timerAt = long.MaxValue;
-        Step(UpstreamInput.Tick.Instance);
+        Step(UpstreamInput.UpstreamTimerTick.Instance);
     }
 
     /// <summary>Processes the received bytes: passes them to the link, or as commands to the keyspace, and then receives more.</summary>
@@ -253,7 +253,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     {
         if (connection.ParseCommands() is { } problem)
         {
-            Step(new UpstreamInput.Disconnected($"the master's stream cannot be read: {problem}"));
+            Step(new UpstreamInput.DisconnectedFromMaster($"the master's stream cannot be read: {problem}"));
             return false;
         }
 
@@ -313,50 +313,50 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     {
         switch (effect)
         {
-            case UpstreamEffect.AskPosition:
-                _keyspace.Post(new UpstreamWork.AskPosition(master, _generation));
+            case UpstreamEffect.RequestReplicationPosition:
+                _keyspace.Post(new MasterLinkKeyspaceWork.ResyncPositionRequest(master, _generation));
                 break;
-            case UpstreamEffect.Connect connect:
+            case UpstreamEffect.ConnectToMaster connect:
                 Connect(connect.Host, connect.Port);
                 break;
-            case UpstreamEffect.Disconnect:
+            case UpstreamEffect.DisconnectFromMaster:
                 Disconnect();
                 break;
-            case UpstreamEffect.Send send:
+            case UpstreamEffect.SendBytesToMaster send:
                 _output.Write(send.Bytes.Span);
                 _connection?.Send(_output);
                 _output.Clear();
                 break;
-            case UpstreamEffect.BeginLoad begin:
+            case UpstreamEffect.BeginSnapshotLoad begin:
                 _load = master.BeginLoad(begin);
                 break;
-            case UpstreamEffect.Load load:
+            case UpstreamEffect.LoadSnapshotBytes load:
                 Check(_load?.Feed(load.Bytes.Span));
                 break;
-            case UpstreamEffect.EndLoad:
+            case UpstreamEffect.FinishSnapshotLoad:
                 EndLoad();
                 break;
-            case UpstreamEffect.AbandonLoad:
+            case UpstreamEffect.AbandonSnapshotLoad:
                 _load?.Dispose();
                 _load = null;
                 break;
-            case UpstreamEffect.Continue continued:
-                _keyspace.Post(new UpstreamWork.Continue(master, _generation, continued.Id));
+            case UpstreamEffect.ResumePartialResync continued:
+                _keyspace.Post(new MasterLinkKeyspaceWork.PartialResyncAccepted(master, _generation, continued.Id));
                 break;
             case UpstreamEffect.FailoverAnswered answered:
-                _keyspace.Post(new UpstreamWork.FailoverAnswered(master, _generation, answered.Accepted));
+                _keyspace.Post(new MasterLinkKeyspaceWork.FailoverAnswered(master, _generation, answered.Accepted));
                 break;
             case UpstreamEffect.LinkUp:
-                _keyspace.Post(new UpstreamWork.LinkChanged(master, _generation, isUp: true));
+                _keyspace.Post(new MasterLinkKeyspaceWork.MasterLinkStateChanged(master, _generation, isUp: true));
                 break;
             case UpstreamEffect.LinkDown down:
                 actor.Log.Warning("{0}", down.Reason);
-                _keyspace.Post(new UpstreamWork.LinkChanged(master, _generation, isUp: false));
+                _keyspace.Post(new MasterLinkKeyspaceWork.MasterLinkStateChanged(master, _generation, isUp: false));
                 break;
-            case UpstreamEffect.Announce { IsWarning: true } warning:
+            case UpstreamEffect.LogUpstreamMessage { IsWarning: true } warning:
                 actor.Log.Warning("{0}", warning.Text);
                 break;
-            case UpstreamEffect.Announce announce:
+            case UpstreamEffect.LogUpstreamMessage announce:
                 actor.Log.Info("{0}", announce.Text);
                 break;
         }
@@ -371,7 +371,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
             IsLongLived = true,
         };
         _connects.Connect(request,
-            result => _machine.Workers.Run(() => actor.Mailbox.Post(new UpstreamMessage.ConnectEnded(attempt, result.Socket, result.Error?.Message ?? ""))));
+            result => _machine.Workers.Run(() => actor.Mailbox.Post(new UpstreamMessage.MasterConnectResult(attempt, result.Socket, result.Error?.Message ?? ""))));
     }
 
     private void Disconnect()
@@ -391,7 +391,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
             return;
         }
 
-        _keyspace.Post(new UpstreamWork.Adopt(master, _generation, _load));
+        _keyspace.Post(new MasterLinkKeyspaceWork.InstallMasterSnapshot(master, _generation, _load));
         _load = null;
     }
 
@@ -419,7 +419,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         }
 
         _timerAt = deadline;
-        actor.StartTimer(UpstreamMessage.Tick.Instance, TimeSpan.FromMilliseconds(Math.Max(0, deadline - Now)));
+        actor.StartTimer(UpstreamMessage.MasterLinkTimerTick.Instance, TimeSpan.FromMilliseconds(Math.Max(0, deadline - Now)));
     }
 
     /// <summary>Publishes the link's state for INFO: at once after a change, otherwise only periodically.</summary>

@@ -36,7 +36,7 @@ internal sealed class RouterCore
     /// <param name="hasShards">Whether several masters share the keys.</param>
     /// <param name="secret">The cluster's secret; empty if it has none.</param>
     /// <param name="machine">The router's clock and network.</param>
-    /// <param name="self">The router's actor, which receives <see cref="StartTicker"/> and <see cref="HostsCompared"/>.</param>
+    /// <param name="self">The router's actor, which receives <see cref="StartOnDemandTimer"/> and <see cref="HostNameComparison"/>.</param>
     /// <param name="log">The router's log.</param>
     /// <param name="status">Provides the cluster's status for operators.</param>
     public RouterCore(
@@ -65,7 +65,7 @@ internal sealed class RouterCore
 
     /// <summary>Opens the router's client ports.</summary>
     /// <exception cref="PortException">A port cannot be opened.</exception>
-    public Listening Open()
+    public PortsOpened Open()
     {
         _listener = _context.Machine.Network.Listen(_settings.Host, _settings.Port, _settings.TlsPort, Backlog, _tls, Accept);
         _listener.Start();
@@ -74,7 +74,7 @@ internal sealed class RouterCore
             _log.Info("Router for {0} listens on {1}", HasShards ? "all shards" : _settings.MasterName, endPoint);
         }
 
-        return new Listening(_listener.EndPoints[0]);
+        return new PortsOpened(_listener.EndPoints[0]);
     }
 
     /// <summary>
@@ -87,7 +87,7 @@ internal sealed class RouterCore
         OnEachLoop(loop => loop.Drain());
         var (clock, isDone) = (_context.Machine.Clock, false);
         var deadlineMs = clock.MonotonicMs + (long)_settings.DrainTimeout.TotalMilliseconds;
-        new Ticker(_self, RouterLoop.TickInterval, IsWaiting).Request();
+        new OnDemandTimer(_self, RouterLoop.TickInterval, IsWaiting).Request();
 
         bool IsWaiting()
         {
@@ -152,7 +152,7 @@ internal sealed class RouterCore
         if (_choice.Current is { } known && known != named && known with { Host = named.Host } == named)
         {
             _context.Machine.Network.AreSameHost(
-                known.Host, named.Host, retryFor: TimeSpan.Zero, areSame => _self.Post(new HostsCompared(known, named, areSame)));
+                known.Host, named.Host, retryFor: TimeSpan.Zero, areSame => _self.Post(new HostNameComparison(known, named, areSame)));
         }
         else
         {
@@ -161,7 +161,7 @@ internal sealed class RouterCore
     }
 
     /// <summary>Handles the result of the host name lookup that <see cref="OnMasterChanged"/> began.</summary>
-    public void OnHostsCompared(HostsCompared compared) => Hear(compared.AreSame ? compared.Known : compared.Heard);
+    public void OnHostsCompared(HostNameComparison compared) => Hear(compared.AreSame ? compared.Known : compared.Heard);
 
     /// <summary>Handles a sentinel's notice that a master is about to give up its role.</summary>
     public void OnMasterLeaves(HandoverNotice leaves)
@@ -240,4 +240,4 @@ internal sealed class RouterCore
 }
 
 /// <summary>Notifies the router whether a newly reported master is the known master under another host name.</summary>
-internal sealed record HostsCompared(MasterAddress Known, MasterAddress Heard, bool AreSame);
+internal sealed record HostNameComparison(MasterAddress Known, MasterAddress Heard, bool AreSame);

@@ -30,8 +30,8 @@ internal sealed class RouterLoopHost : IRouterHost
     private readonly Queue<Action> _deferred = new();
     private readonly RouterContext _context;
     private readonly int _thread;
-    private readonly Ticker _ticks;
-    private readonly Ticker _cron;
+    private readonly OnDemandTimer _ticks;
+    private readonly OnDemandTimer _cron;
     private readonly Action _flush;
     private bool _isFlushDue;
 
@@ -40,8 +40,8 @@ internal sealed class RouterLoopHost : IRouterHost
     {
         (_context, _thread, _flush) = (context, thread, FlushAtEndOfRound);
         Loop = new RouterLoop(this, common, context.Machine.Clock, hasShards);
-        _ticks = new Ticker(context.Router, RouterLoop.TickInterval, () => Ask(Loop.Tick));
-        _cron = new Ticker(context.Router, RouterLoop.CronInterval, () => Ask(Loop.Cron));
+        _ticks = new OnDemandTimer(context.Router, RouterLoop.TickInterval, () => Ask(Loop.Tick));
+        _cron = new OnDemandTimer(context.Router, RouterLoop.CronInterval, () => Ask(Loop.Cron));
     }
 
     /// <summary>The router loop. Use it only inside <see cref="Enter"/>, <see cref="Run"/> or <see cref="Ask"/>.</summary>
@@ -51,11 +51,11 @@ internal sealed class RouterLoopHost : IRouterHost
     public LingeringSockets Lingering { get; } = new();
 
     /// <summary>Locks the router loop until the result is disposed.</summary>
-    public Turn Enter()
+    public LoopLockScope Enter()
     {
         _gate.Enter();
         Loop.Begin();
-        return new Turn(this);
+        return new LoopLockScope(this);
     }
 
     /// <summary>Runs work on the router loop. Sockets report some events from inside the loop's own calls, and those events wait until the call returns.</summary>
@@ -195,7 +195,7 @@ internal sealed class RouterLoopHost : IRouterHost
     }
 
     /// <summary>Holds the loop's lock. On disposal the loop is flushed; on a socket thread, only after all events of the current round.</summary>
-    public readonly struct Turn(RouterLoopHost host) : IDisposable
+    public readonly struct LoopLockScope(RouterLoopHost host) : IDisposable
     {
         /// <inheritdoc/>
         public void Dispose() => host.Leave();

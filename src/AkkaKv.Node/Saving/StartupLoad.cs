@@ -81,7 +81,7 @@ internal sealed class StartupLoad(
         {
             if (error is null)
             {
-                context.Keyspace.Post(new MovedAside(this, dropExpired));
+                context.Keyspace.Post(new DamagedFilesMovedAside(this, dropExpired));
             }
             else
             {
@@ -89,7 +89,7 @@ internal sealed class StartupLoad(
             }
         }
 
-        void Report(string? error) => context.Keyspace.Post(new Loaded(this, error, _clock.Since(start)));
+        void Report(string? error) => context.Keyspace.Post(new DataLoadFinished(this, error, _clock.Since(start)));
     }
 
     /// <summary>DEBUG LOADAOF: replaces the data with the content of the append-only file. Returns the error, or null.</summary>
@@ -248,7 +248,7 @@ internal sealed class StartupLoad(
         _awaiting.Clear();
     }
 
-    private sealed class MovedAside(StartupLoad startup, bool dropExpired) : IKeyspaceWork
+    private sealed class DamagedFilesMovedAside(StartupLoad startup, bool dropExpired) : IKeyspaceWork
     {
         public void Execute(KeyspaceTurn turn)
         {
@@ -258,7 +258,7 @@ internal sealed class StartupLoad(
         }
     }
 
-    private sealed class Loaded(StartupLoad startup, string? error, TimeSpan elapsed) : IKeyspaceWork
+    private sealed class DataLoadFinished(StartupLoad startup, string? error, TimeSpan elapsed) : IKeyspaceWork
     {
         public void Execute(KeyspaceTurn turn) => startup.Complete(error, elapsed);
     }

@@ -14,7 +14,7 @@ internal sealed class InstanceConnection : TcpConnection
     private readonly int _link;
     private readonly IMailbox _monitor;
     private readonly ReplyReader _reader = new() { BulkLengthMax = UnreadMax };
-    private readonly ConcurrentQueue<CommandTag> _awaited = new();
+    private readonly ConcurrentQueue<SentCommandPurpose> _awaited = new();
     private volatile bool _isDropped;
 
     public InstanceConnection(ConnectedSocket connected, TrafficCounters traffic, int link, IMailbox monitor)
@@ -25,7 +25,7 @@ internal sealed class InstanceConnection : TcpConnection
     }
 
     /// <summary>Sends one command to the data node.</summary>
-    public void SendCommand(CommandTag tag, IReadOnlyList<string> arguments)
+    public void SendCommand(SentCommandPurpose tag, IReadOnlyList<string> arguments)
     {
         _awaited.Enqueue(tag);
         var output = new OutputBuffer();
@@ -70,7 +70,7 @@ internal sealed class InstanceConnection : TcpConnection
             }
             if (!_isDropped)
             {
-                _monitor.Post(new LinkReply(_link, tag, value));
+                _monitor.Post(new MonitorLinkReply(_link, tag, value));
             }
         }
     }
@@ -84,7 +84,7 @@ internal sealed class InstanceConnection : TcpConnection
     {
         if (!_isDropped)
         {
-            _monitor.Post(new LinkEnded(_link));
+            _monitor.Post(new MonitorLinkClosed(_link));
         }
     }
 }

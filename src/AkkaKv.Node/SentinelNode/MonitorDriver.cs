@@ -43,10 +43,10 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         var output = new OutputBuffer();
         var reply = new ReplyWriter(output) { RespVersion = command.RespVersion };
         MasterCommands.Execute(monitor, clock.SentinelMs(), command.Request, reply, _outbox);
-        var isChange = _outbox.Any(effect => effect is Persist);
+        var isChange = _outbox.Any(effect => effect is PersistMasterState);
         TakeOver();
         var isVote = SentinelSubcommand.Find(command.Request[1]) is { Target: SentinelCommandTarget.MasterByAddress };
-        PerformOrKeep(new HeldAnswer(new CommandAnswered(command.Ticket, monitor.Name, output.ToArray()), isChange, isVote));
+        PerformOrKeep(new QueuedCommandReply(new CommandAnswered(command.Ticket, monitor.Name, output.ToArray()), isChange, isVote));
         output.Clear();
         Perform();
         ScheduleDeadline();
@@ -86,7 +86,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         for (var count = _todo.Count; count > 0; count--)
         {
             var effect = _todo.Dequeue();
-            if (effect is HeldAnswer { IsChange: true, IsVote: false } answer)
+            if (effect is QueuedCommandReply { IsChange: true, IsVote: false } answer)
             {
                 sentinel.Post(answer.Answered with { Reply = Encoding.UTF8.GetBytes($"-{SentinelCommands.NotSaved(failed.Problem)}\r\n") });
             }
@@ -139,9 +139,9 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     private bool IsSafeBeforeSave(object effect) => effect switch
     {
         OpenLink or CloseLink => true,
-        SendCommand send => send.Tag is CommandTag.Introduction or CommandTag.Ping or CommandTag.Info,
+        SendCommand send => send.Tag is SentCommandPurpose.Introduction or SentCommandPurpose.Ping or SentCommandPurpose.Info,
         GrantLease grant => IsRenewal(grant.Grant),
-        HeldAnswer answer => !answer.IsChange && !answer.IsVote,
+        QueuedCommandReply answer => !answer.IsChange && !answer.IsVote,
         _ => false,
     };
 
@@ -174,12 +174,12 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
                 _lastGrant = grant.Grant;
                 _masters[grant.Address].Post(slotMap() is var version && version > 0 ? grant.Grant with { SlotMap = version } : grant.Grant);
                 break;
-            case Persist persist:
+            case PersistMasterState persist:
                 _awaitedTicket = ++_lastTicket;
                 _awaitedSince = clock.SentinelMs();
                 sentinel.Post(new PersistState(TakeNewest(persist).State, _awaitedTicket));
                 break;
-            case HeldAnswer answer:
+            case QueuedCommandReply answer:
                 sentinel.Post(answer.Answered);
                 break;
             default:
@@ -193,12 +193,12 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     /// Each state replaces the previous one, so all queued states share one write. The effects between them then run after a newer state is durable, as if the
     /// network had delayed them.
     /// </summary>
-    private Persist TakeNewest(Persist newest)
+    private PersistMasterState TakeNewest(PersistMasterState newest)
     {
         for (var count = _todo.Count; count > 0; count--)
         {
             var effect = _todo.Dequeue();
-            if (effect is Persist later)
+            if (effect is PersistMasterState later)
             {
                 newest = later;
             }
@@ -236,5 +236,5 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     /// <param name="Answered">The monitor's reply to a client's command.</param>
     /// <param name="IsChange">Whether the command changed state that must be saved.</param>
     /// <param name="IsVote">Whether the reply may reveal this sentinel's vote, which must be durable before it is revealed.</param>
-    private sealed record HeldAnswer(CommandAnswered Answered, bool IsChange, bool IsVote);
+    private sealed record QueuedCommandReply(CommandAnswered Answered, bool IsChange, bool IsVote);
 }

@@ -20,9 +20,9 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
     private readonly ActorConnector _connects = new(network);
 
     /// <summary>Converts a reply to a monitor input.</summary>
-    public static SentinelInput Translate(LinkReply reply)
+    public static SentinelInput Translate(MonitorLinkReply reply)
     {
-        if (reply.Tag == CommandTag.Opinion && reply.Value is { Kind: RespKind.Array, Items.Count: 3 } opinion)
+        if (reply.Tag == SentCommandPurpose.Opinion && reply.Value is { Kind: RespKind.Array, Items.Count: 3 } opinion)
         {
             var leader = opinion[1].Text;
             return new MasterDownReplyArrived(reply.Link, opinion[0].Integer == 1, leader == "*" ? "" : leader, opinion[2].Integer);
@@ -38,15 +38,15 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
         return new ReplyArrived(reply.Link, reply.Tag, kind, kind == ReplyKind.Other ? "" : reply.Value.Text);
     }
 
-    /// <summary>Begins to open a connection for the monitor. The monitor's actor gets a <see cref="ConnectEnded"/>.</summary>
+    /// <summary>Begins to open a connection for the monitor. The monitor's actor gets a <see cref="MonitorConnectResult"/>.</summary>
     public void Open(OpenLink open)
     {
         _connecting.Add(open.Link);
-        _connects.Connect(new ConnectRequest(open.Address.Host, open.Address.Port, tls), result => monitor.Post(new ConnectEnded(open, result)));
+        _connects.Connect(new ConnectRequest(open.Address.Host, open.Address.Port, tls), result => monitor.Post(new MonitorConnectResult(open, result)));
     }
 
     /// <summary>Handles the end of an attempt to connect, and returns the resulting inputs for the monitor.</summary>
-    public SentinelInput[] OnConnectEnded(ConnectEnded ended)
+    public SentinelInput[] OnConnectEnded(MonitorConnectResult ended)
     {
         var (link, host, result) = (ended.Open.Link, ended.Open.Address.Host, ended.Result);
         _connects.Take(result.Socket);
@@ -64,7 +64,7 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
         }
 
         var opened = new LinkOpened(link) { LocalHost = socket.LocalEndPoint.Address.ToString() };
-        SentinelInput[] inputs = IPAddress.TryParse(host, out _) ? [opened] : [new HostReached(host, socket.RemoteEndPoint.Address.ToString()), opened];
+        SentinelInput[] inputs = IPAddress.TryParse(host, out _) ? [opened] : [new HostNameResolved(host, socket.RemoteEndPoint.Address.ToString()), opened];
         var connection = new InstanceConnection(socket, traffic, link, monitor);
         _links.Add(link, connection);
         connection.StartReceiving();
@@ -72,7 +72,7 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
     }
 
     /// <summary>Converts the end of a connection into a monitor input. Returns null if the monitor has closed the connection already.</summary>
-    public LinkLost? OnEnded(LinkEnded ended) => _links.Remove(ended.Link) ? new LinkLost(ended.Link, LinkFailure.Reset) : null;
+    public LinkLost? OnEnded(MonitorLinkClosed ended) => _links.Remove(ended.Link) ? new LinkLost(ended.Link, LinkFailure.Reset) : null;
 
     /// <summary>Sends a command, unless its connection has ended.</summary>
     public void Send(SendCommand send) => _links.GetValueOrDefault(send.Link)?.SendCommand(send.Tag, send.Arguments);

@@ -18,10 +18,10 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="access">The users that may log in on the sentinel's port.</param>
 /// <param name="clock">The sentinel's clock.</param>
 internal sealed class SentinelClients(
-    WatchedMasters masters, SentinelDirectory directory, SentinelStatistics statistics, Action shutdown, PortAccess access, IClock clock)
+    WatchedMasters masters, SentinelGlobalState directory, SentinelStatistics statistics, Action shutdown, PortAccessControl access, IClock clock)
 {
-    private readonly Dictionary<SentinelClientConnection, Client> _clients = [];
-    private readonly Dictionary<long, Ticket> _tickets = [];
+    private readonly Dictionary<SentinelClientConnection, ConnectedClient> _clients = [];
+    private readonly Dictionary<long, PendingMonitorRequest> _tickets = [];
     private long _lastTicket;
 
     /// <summary>The status of the cluster, for operators.</summary>
@@ -54,7 +54,7 @@ internal sealed class SentinelClients(
         {
             SocketNumber = connection.SocketNumber,
         };
-        _clients.Add(connection, new Client(connection, session));
+        _clients.Add(connection, new ConnectedClient(connection, session));
         connection.StartReceiving();
     }
 
@@ -134,7 +134,7 @@ internal sealed class SentinelClients(
         }
     }
 
-    private void Continue(Client client)
+    private void Continue(ConnectedClient client)
     {
         while (!client.IsAwaiting && client.Waiting.TryDequeue(out var request))
         {
@@ -176,7 +176,7 @@ internal sealed class SentinelClients(
     /// After an ACL change, closes the connections whose user was deleted or has lost access to their subscriptions. Returns true if that includes the calling
     /// client, which still gets its reply.
     /// </summary>
-    private bool EndRefused(Client client)
+    private bool EndRefused(ConnectedClient client)
     {
         var refused = _clients.Values.Where(other => !other.Session.MayStay).ToList();
         foreach (var other in refused)
@@ -187,7 +187,7 @@ internal sealed class SentinelClients(
         return refused.Contains(client);
     }
 
-    private void Forward(Client client, SentinelArguments request)
+    private void Forward(ConnectedClient client, SentinelArguments request)
     {
         var reply = client.Session.Reply;
         switch (request[0].ToLowerInvariant())
@@ -243,7 +243,7 @@ internal sealed class SentinelClients(
         }
     }
 
-    private void Route(Client client, SentinelArguments request)
+    private void Route(ConnectedClient client, SentinelArguments request)
     {
         if (SentinelCommands.ExecuteOrRoute(directory, request, client.Session.Reply) is not { } route)
         {
@@ -257,7 +257,7 @@ internal sealed class SentinelClients(
         }
         var number = ++_lastTicket;
         client.IsAwaiting = true;
-        var ticket = _tickets[number] = new Ticket(client, route);
+        var ticket = _tickets[number] = new PendingMonitorRequest(client, route);
         foreach (var name in route.MasterNames)
         {
             var monitor = masters.Find(name)!;
@@ -266,7 +266,7 @@ internal sealed class SentinelClients(
         }
     }
 
-    private void CloseIfComplete(long number, Ticket ticket)
+    private void CloseIfComplete(long number, PendingMonitorRequest ticket)
     {
         if (ticket.Answers.Count < ticket.Route.MasterNames.Count)
         {
@@ -295,7 +295,7 @@ internal sealed class SentinelClients(
     }
 
     /// <summary>Implements CLIENT KILL, with an address or with filters.</summary>
-    private void Kill(Client killer, SentinelArguments request)
+    private void Kill(ConnectedClient killer, SentinelArguments request)
     {
         var reply = killer.Session.Reply;
         if (request.Count == 3)
@@ -324,7 +324,7 @@ internal sealed class SentinelClients(
     }
 
     /// <summary>A client that kills its own connection still gets the reply.</summary>
-    private static void End(Client victim, Client killer)
+    private static void End(ConnectedClient victim, ConnectedClient killer)
     {
         if (victim != killer)
         {
@@ -335,7 +335,7 @@ internal sealed class SentinelClients(
         killer.Connection.CloseWhenSent();
     }
 
-    private sealed class Client(SentinelClientConnection connection, SentinelSession session)
+    private sealed class ConnectedClient(SentinelClientConnection connection, SentinelSession session)
     {
         public SentinelClientConnection Connection { get; } = connection;
 
@@ -350,7 +350,7 @@ internal sealed class SentinelClients(
         public bool IsAwaiting { get; set; }
     }
 
-    private sealed record Ticket(Client Client, SentinelRoute Route)
+    private sealed record PendingMonitorRequest(ConnectedClient Client, SentinelRoute Route)
     {
         /// <summary>The master name for each monitor that got the request. The name may have a different monitor by now.</summary>
         public Dictionary<IMailbox, string> Asked { get; } = [];

@@ -41,7 +41,7 @@ internal static class SentinelConfiguration
         return new SlotMapConsensus(
             profile.MyId, voters, state.Slots ?? SlotConsensusState.Empty, [.. settings.Shards.Select(shard => shard.Name)], machine.Clock.SentinelMs(), seed)
         {
-            Witnesses = new DataNodeEvidenceSet(),
+            Witnesses = new ClusterHistoryEvidenceSet(),
         };
     }
 
@@ -86,7 +86,7 @@ internal static class SentinelConfiguration
         ClientReconfigScript = master.ClientReconfigScript.Length > 0 ? master.ClientReconfigScript : null,
         CommandNames = master.RenameCommands
             .Select(item => item.Split('=', 2))
-            .Aggregate(CommandNames.Usual, (names, parts) => names.With(parts[0], parts[1])),
+            .Aggregate(RenamedCommandNames.Usual, (names, parts) => names.With(parts[0], parts[1])),
         TrustHardEvidence = master.TrustHardEvidence,
         AuthUser = master.User.Length > 0 ? master.User : null,
         ConfiguredPasswordMark = "",

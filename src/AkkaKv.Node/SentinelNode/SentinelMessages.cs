@@ -37,10 +37,10 @@ internal sealed record RequestsArrived(SentinelClientConnection Connection, IRea
 internal sealed record ClientDisconnected(SentinelClientConnection Connection);
 
 /// <summary>A reply arrived on the link of a monitor.</summary>
-internal sealed record LinkReply(int Link, CommandTag Tag, RespValue Value);
+internal sealed record MonitorLinkReply(int Link, SentCommandPurpose Tag, RespValue Value);
 
 /// <summary>A monitor's link was closed by the peer or the network.</summary>
-internal sealed record LinkEnded(int Link);
+internal sealed record MonitorLinkClosed(int Link);
 
 /// <summary>Notifies a monitor that its attempt to connect to a node has ended.</summary>
-internal sealed record ConnectEnded(OpenLink Open, ConnectResult Result);
+internal sealed record MonitorConnectResult(OpenLink Open, ConnectResult Result);

@@ -12,7 +12,7 @@ internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMast
     private readonly List<IDisposable> _subscriptions = [];
 
     /// <summary>Applies the password files now, and after each change.</summary>
-    public void Start(NodeSettings settings, PortAccess port)
+    public void Start(NodeSettings settings, PortAccessControl port)
     {
         var sentinel = settings.Sentinel;
         var users = sentinel.UserPasswords.ToDictionary();

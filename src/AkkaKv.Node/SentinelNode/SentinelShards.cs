@@ -35,7 +35,7 @@ internal sealed class SentinelShards
     public SentinelSlots Slots { get; }
 
     /// <summary>The data nodes that have no shard.</summary>
-    public IReadOnlyList<ZonedNode> Spares => _assignments?.GetSpares(Now) ?? [];
+    public IReadOnlyList<NodeWithZone> Spares => _assignments?.GetSpares(Now) ?? [];
 
     private long Now => _clock.SentinelMs();
 

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Collects a sentinel's INFO figures.</summary>
 internal sealed class SentinelStatistics(
-    SentinelProfile profile, SentinelDirectory directory, IScriptRunner scripts, SentinelEvents events, TrafficCounters traffic, Machine machine)
+    SentinelProfile profile, SentinelGlobalState directory, IScriptRunner scripts, SentinelEvents events, TrafficCounters traffic, Machine machine)
 {
     private const int RunIdDigits = 40;
 
@@ -15,10 +15,10 @@ internal sealed class SentinelStatistics(
     private readonly long _startedAtMs = machine.Clock.SentinelMs();
 
     /// <summary>Collects the current values for the sentinel's INFO.</summary>
-    public SentinelFacts Collect(SentinelClients clients)
+    public SentinelProcessStatistics Collect(SentinelClients clients)
     {
         var usage = machine.Process.MeasureUsage();
-        return new SentinelFacts(
+        return new SentinelProcessStatistics(
             _runId,
             machine.Process.Identity.Id,
             profile.Identity.Address.Port,

@@ -15,11 +15,11 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="links">Provides the mailboxes of the other nodes.</param>
 /// <param name="log">The sentinel's log.</param>
 internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings wanted, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots,
-    IClusterLinks links, ILog log) : IAssignmentEffects
+    IClusterLinks links, ILog log) : IShardAssignerHost
 {
     private readonly Dictionary<ShardNode, HostPort> _nodes = [];
 
-    IEnumerable<string> IAssignmentEffects.RememberedNames => masters.RememberedNames;
+    IEnumerable<string> IShardAssignerHost.RememberedNames => masters.RememberedNames;
 
     private ShardAssigner Assigner => field ??= new ShardAssigner(
         this, wanted.NodesPerShard, (long)settings.Sentinel.ReplaceAfter.TotalMilliseconds,
@@ -32,7 +32,7 @@ internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings
     public bool CanServe(Shard shard, long now) => Assigner.CanServe(shard, now);
 
     /// <inheritdoc cref="ShardAssigner.GetSpares"/>
-    public IReadOnlyList<ZonedNode> GetSpares(long now) => Assigner.GetSpares(now);
+    public IReadOnlyList<NodeWithZone> GetSpares(long now) => Assigner.GetSpares(now);
 
     /// <summary>Handles a node's announcement, which arrives every second.</summary>
     public void Hear(NodeAnnouncement announcement, HostPort address, long now)
@@ -81,13 +81,13 @@ internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings
     /// <summary>Describes the waiting spares and the vacancies in shards for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now) => Assigner.Explain(view, now);
 
-    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) =>
+    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) =>
         Tell(node, ActorNames.Assignment, new ShardAssignmentNotice(shardName, nodes) { ClusterId = profile.ClusterId });
 
-    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) =>
+    void IShardAssignerHost.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) =>
         Tell(master, ActorNames.Node, new QuorumNodesUpdate(shardName, string.Join(' ', members)));
 
-    void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards)
+    void IShardAssignerHost.Bootstrap(IReadOnlyList<string> shards)
     {
         if (settings.Membership?.Cluster.Shards is not { } declared)
         {
@@ -100,23 +100,23 @@ internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings
         }
     }
 
-    bool IAssignmentEffects.IsWatched(string shardName) => masters.Find(shardName) is not null;
+    bool IShardAssignerHost.IsWatched(string shardName) => masters.Find(shardName) is not null;
 
-    bool IAssignmentEffects.IsRemoved(string shardName) => masters.IsRemoved(shardName);
+    bool IShardAssignerHost.IsRemoved(string shardName) => masters.IsRemoved(shardName);
 
-    void IAssignmentEffects.End(string shardName)
+    void IShardAssignerHost.End(string shardName)
     {
         masters.Unwatch(shardName);
         slots.Forget(shardName);
     }
 
-    void IAssignmentEffects.Forget(ShardNode node)
+    void IShardAssignerHost.Forget(ShardNode node)
     {
         _nodes.Remove(node);
         masters.Forget(node.Address);
     }
 
-    void IAssignmentEffects.Log(string text) => log.Info("{0}", text);
+    void IShardAssignerHost.Log(string text) => log.Info("{0}", text);
 
     private void Tell(ShardNode node, string actor, NodeMessage message)
     {

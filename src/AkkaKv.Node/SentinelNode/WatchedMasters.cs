@@ -18,7 +18,7 @@ internal interface IMonitorHost
 /// <summary>The masters that a sentinel watches, with their monitors and each monitor's last report.</summary>
 internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peers, SentinelStateJournal journal, IMonitorHost host, Machine machine)
 {
-    private readonly SortedDictionary<string, WatchedEntry> _entries = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, WatchedMasterEntry> _entries = new(StringComparer.Ordinal);
     private readonly HashSet<string> _withoutMaster = new(StringComparer.Ordinal);
     private readonly Dictionary<HostPort, string> _shardNames = [];
     private ILookup<HostPort, string>? _namesByNode;
@@ -51,7 +51,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     public void WatchDeclared(MasterSettings settings)
     {
         var summary = new MasterSummary(settings.Name, "ok", settings.Address, 0, 1, 0, false);
-        _entries[settings.Name] = new WatchedEntry(settings, Start(settings), summary, null);
+        _entries[settings.Name] = new WatchedMasterEntry(settings, Start(settings), summary, null);
         _namesByNode = null;
     }
 
@@ -85,7 +85,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         }
 
         _namesByNode = null;
-        entry.Monitor.Post(new WatchEnded(IsRemoved: true));
+        entry.Monitor.Post(new MonitoringEnded(IsRemoved: true));
         host.Stop(entry.Monitor);
         journal.Change(journal.State.Without(masterName));
     }
@@ -227,5 +227,5 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         return monitor;
     }
 
-    private sealed record WatchedEntry(MasterSettings Settings, IMailbox Monitor, MasterSummary Summary, AnnounceMaster? Announcement);
+    private sealed record WatchedMasterEntry(MasterSettings Settings, IMailbox Monitor, MasterSummary Summary, AnnounceMaster? Announcement);
 }

@@ -15,7 +15,7 @@ public static class AofTailCheck
     /// <exception cref="IOException">The disk reported an I/O error.</exception>
     public static bool IsZeroed(IDiskFile file, long offset)
     {
-        if (TornBlock.IsAt(file, offset))
+        if (TornBlockDetector.IsAt(file, offset))
         {
             return true;
         }

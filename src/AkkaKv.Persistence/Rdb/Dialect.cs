@@ -98,7 +98,7 @@ public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
 
     /// <summary>The first function library that Redis cannot load or run, or null.</summary>
     public static IncompatibleKey? OfLibraries(IEnumerable<byte[]> sources) => sources
-        .Where(ValkeyGlobal.IsNeededBy)
+        .Where(ValkeyServerGlobalDetector.IsNeededBy)
         .Select(source => new IncompatibleKey([.. source.TakeWhile(next => next != '\n')], ValueFeature.ValkeyLibrary))
         .FirstOrDefault();
 

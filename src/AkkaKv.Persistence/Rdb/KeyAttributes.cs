@@ -76,7 +76,7 @@ public sealed class KeyAttributes
         Begin(KeyRecord, entry.Key);
         var tail = _batch.GetSpan(KeyTailSize);
         tail[0] = (byte)((isExpanded ? IsExpanded : 0) | (countsUses ? CountsUses : 0));
-        tail[1] = (byte)(entry.Type == DataType.String ? entry.Form : StringForm.Plain);
+        tail[1] = (byte)(entry.Type == DataType.String ? entry.Form : StringEncodingHint.Plain);
         BinaryPrimitives.WriteUInt32LittleEndian(tail[2..], entry.AccessClock);
         _batch.Advance(KeyTailSize);
     }
@@ -103,9 +103,9 @@ public sealed class KeyAttributes
         }
 
         entry.AccessClock = adoptClock(BinaryPrimitives.ReadUInt32LittleEndian(tail[2..]), (tail[0] & CountsUses) != 0);
-        if (entry.Type == DataType.String && (StringForm)tail[1] is StringForm.Raw or StringForm.Text)
+        if (entry.Type == DataType.String && (StringEncodingHint)tail[1] is StringEncodingHint.Raw or StringEncodingHint.Text)
         {
-            entry.Form = (StringForm)tail[1];
+            entry.Form = (StringEncodingHint)tail[1];
         }
 
         if ((tail[0] & IsExpanded) != 0)

@@ -35,7 +35,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
     private int _database = -1;
 
     // Rewrites the current large value as commands; null if the value is sent as one payload.
-    private IPartRewriter? _rewriter;
+    private IIncrementalCommandRewriter? _rewriter;
 
     /// <summary>How many commands were written.</summary>
     public long Count => _commands.Count;

@@ -34,11 +34,11 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private ulong _crc;
     private int _version;
     private string _writer = "";
-    private Stage _stage = Stage.Header;
+    private RdbReadStage _stage = RdbReadStage.Header;
     private RdbKeyMetadata _facts = RdbKeyMetadata.Plain;
     private string _moduleType = "";
 
-    private enum Stage
+    private enum RdbReadStage
     {
         Header,
         Records,
@@ -54,7 +54,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     public static bool IsBegunBy(ReadOnlySpan<byte> bytes) => bytes.StartsWith(RedisName) || bytes.StartsWith(ValkeyName);
 
     /// <summary>True once the end of the file was read and its checksum found right.</summary>
-    public bool IsFinished => _stage == Stage.Finished;
+    public bool IsFinished => _stage == RdbReadStage.Finished;
 
     /// <summary>Bytes of the RDB consumed as complete records; where the next record starts.</summary>
     public long Position { get; private set; }
@@ -103,7 +103,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 continue;
             }
 
-            var isSummed = _stage != Stage.Checksum;
+            var isSummed = _stage != RdbReadStage.Checksum;
             if (!TryReadRecord(_carry.AsSpan(0, _carryLength), out _))
             {
                 continue;
@@ -136,13 +136,13 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         var summed = 0;
         while (!IsFinished)
         {
-            if (_stage == Stage.Checksum)
+            if (_stage == RdbReadStage.Checksum)
             {
                 Sum(bytes[summed..consumed]);
                 summed = consumed;
             }
 
-            if (LooksAhead && _stage == Stage.Records && !_values.IsInside && !_module.IsInside)
+            if (LooksAhead && _stage == RdbReadStage.Records && !_values.IsInside && !_module.IsInside)
             {
                 _lookahead.Prefetch(bytes[consumed..]);
             }
@@ -171,8 +171,8 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         {
             complete = _stage switch
             {
-                Stage.Header => TryHeader(ref cursor),
-                Stage.Records => TryRecord(ref cursor),
+                RdbReadStage.Header => TryHeader(ref cursor),
+                RdbReadStage.Records => TryRecord(ref cursor),
                 _ => TryChecksum(ref cursor),
             };
         }
@@ -215,7 +215,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 
         // A type number never changes its meaning, so a newer file is read up to the first unknown type.
         (_version, _writer, _values.IsValkey) = (version, isValkey ? "Valkey" : "Redis", isValkey);
-        _stage = Stage.Records;
+        _stage = RdbReadStage.Records;
         return true;
     }
 
@@ -240,7 +240,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         switch (kind)
         {
             case RdbOpcode.EndOfFile:
-                _stage = _version >= ChecksumVersion ? Stage.Checksum : Stage.Finished;
+                _stage = _version >= ChecksumVersion ? RdbReadStage.Checksum : RdbReadStage.Finished;
                 return true;
             case RdbOpcode.SelectDatabase:
                 return TrySelect(ref cursor);
@@ -456,7 +456,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             throw Damaged($"wrong checksum, the file says {expected:x16} and its content gives {_crc:x16}");
         }
 
-        _stage = Stage.Finished;
+        _stage = RdbReadStage.Finished;
         return true;
     }
 

@@ -16,7 +16,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private readonly StringReader _second = new(limits);
 
     private byte[] _producer = [];
-    private Unit _unit;
+    private StreamSection _unit;
     private bool _hasCounters;
     private bool _hasActiveTime;
     private bool _hasNacked;
@@ -33,7 +33,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private RdbStreamId? _lastEntry;
 
     /// <summary>The part of the stream that is read next.</summary>
-    private enum Unit
+    private enum StreamSection
     {
         Node,
         State,
@@ -52,7 +52,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     }
 
     /// <summary>True when the whole stream has been read.</summary>
-    public bool IsComplete => _unit == Unit.Nothing;
+    public bool IsComplete => _unit == StreamSection.Nothing;
 
     public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
@@ -65,7 +65,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         _hasActiveTime = type >= RdbValueType.StreamListpacks3;
         _hasProducers = type >= RdbValueType.StreamListpacks4;
         _hasNacked = type >= RdbValueType.StreamListpacks5;
-        _unit = _nodes > 0 ? Unit.Node : Unit.State;
+        _unit = _nodes > 0 ? StreamSection.Node : StreamSection.State;
         _lastNode = _lastEntry = null;
         sink.BeginStream(key, facts);
         return true;
@@ -73,15 +73,15 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
     public bool TryContinue(ref RdbCursor cursor) => _unit switch
     {
-        Unit.Node => TryNode(ref cursor),
-        Unit.State => TryState(ref cursor),
-        Unit.Group => TryGroup(ref cursor),
-        Unit.Pending => TryPending(ref cursor),
-        Unit.ConsumerCount => TryConsumerCount(ref cursor),
-        Unit.Consumer => TryConsumer(ref cursor),
-        Unit.ConsumerPending => TryConsumerPending(ref cursor),
-        Unit.NackedCount => TryNackedCount(ref cursor),
-        Unit.Nacked => TryNacked(ref cursor),
+        StreamSection.Node => TryNode(ref cursor),
+        StreamSection.State => TryState(ref cursor),
+        StreamSection.Group => TryGroup(ref cursor),
+        StreamSection.Pending => TryPending(ref cursor),
+        StreamSection.ConsumerCount => TryConsumerCount(ref cursor),
+        StreamSection.Consumer => TryConsumer(ref cursor),
+        StreamSection.ConsumerPending => TryConsumerPending(ref cursor),
+        StreamSection.NackedCount => TryNackedCount(ref cursor),
+        StreamSection.Nacked => TryNacked(ref cursor),
         _ => TryProducers(ref cursor),
     };
 
@@ -118,7 +118,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         _lastNode = master;
         if (--_nodes == 0)
         {
-            _unit = Unit.State;
+            _unit = StreamSection.State;
         }
 
         return true;
@@ -168,7 +168,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
         _groups--;
         _pending = pending;
-        _unit = pending > 0 ? Unit.Pending : Unit.ConsumerCount;
+        _unit = pending > 0 ? StreamSection.Pending : StreamSection.ConsumerCount;
         sink.OnStreamGroup(name, last, _hasCounters ? (long)read : null);
         return true;
     }
@@ -183,7 +183,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         sink.OnStreamPending(Id(id), deliveredAtMs, deliveries);
         if (--_pending == 0)
         {
-            _unit = Unit.ConsumerCount;
+            _unit = StreamSection.ConsumerCount;
         }
 
         return true;
@@ -216,7 +216,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
         _consumers--;
         _consumerPending = pending;
-        _unit = Unit.ConsumerPending;
+        _unit = StreamSection.ConsumerPending;
         sink.OnStreamConsumer(name, seenAtMs, _hasActiveTime ? activeAtMs : null);
         if (pending == 0)
         {
@@ -246,11 +246,11 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         if (_consumers > 0)
         {
-            _unit = Unit.Consumer;
+            _unit = StreamSection.Consumer;
         }
         else if (_hasNacked)
         {
-            _unit = Unit.NackedCount;
+            _unit = StreamSection.NackedCount;
         }
         else
         {
@@ -258,7 +258,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         }
     }
 
-    private void NextGroup() => _unit = _groups > 0 ? Unit.Group : _hasProducers ? Unit.ProducerCount : Unit.Nothing;
+    private void NextGroup() => _unit = _groups > 0 ? StreamSection.Group : _hasProducers ? StreamSection.ProducerCount : StreamSection.Nothing;
 
     private bool TryNackedCount(ref RdbCursor cursor)
     {
@@ -288,7 +288,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         if (_nacked > 0)
         {
-            _unit = Unit.Nacked;
+            _unit = StreamSection.Nacked;
         }
         else
         {
@@ -301,7 +301,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         switch (_unit)
         {
-            case Unit.ProducerCount:
+            case StreamSection.ProducerCount:
                 if (!cursor.TryNumber(out var durationSeconds) || !cursor.TryNumber(out var maxSize) || !cursor.TryNumber(out _producers))
                 {
                     return false;
@@ -310,7 +310,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
                 sink.OnStreamIdempotencyLimits(durationSeconds, maxSize);
                 NextProducer();
                 return true;
-            case Unit.Producer:
+            case StreamSection.Producer:
                 if (!_first.TryRead(ref cursor, out var producer) || !cursor.TryNumber(out _sent))
                 {
                     return false;
@@ -320,7 +320,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
                 _producers--;
                 NextSent();
                 return true;
-            case Unit.Sent:
+            case StreamSection.Sent:
                 if (!_first.TryRead(ref cursor, out var name) || !TryId(ref cursor, out var entryId))
                 {
                     return false;
@@ -338,18 +338,18 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
                 sink.OnStreamIdempotencyCounters(added, duplicates);
                 _producer = [];
-                _unit = Unit.Nothing;
+                _unit = StreamSection.Nothing;
                 return true;
         }
     }
 
-    private void NextProducer() => _unit = _producers > 0 ? Unit.Producer : Unit.ProducerTotals;
+    private void NextProducer() => _unit = _producers > 0 ? StreamSection.Producer : StreamSection.ProducerTotals;
 
     private void NextSent()
     {
         if (_sent > 0)
         {
-            _unit = Unit.Sent;
+            _unit = StreamSection.Sent;
         }
         else
         {

@@ -252,7 +252,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
             return;
         }
 
-        if (_count <= Limits.ZsetMaxListpackEntries && ScoreOrder.IsSorted(listpack)
+        if (_count <= Limits.ZsetMaxListpackEntries && ScoreOrderCheck.IsSorted(listpack)
             && _duplicates.AreSoundMembers(listpack, Limits.ZsetMaxListpackValue))
         {
             Create(ValueLayout.Packed, listpack);

@@ -37,7 +37,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
 
     private readonly MemberLiveness _contact = new();
     private readonly SortedSet<string> _superiors = new(StringComparer.Ordinal);
-    private readonly Dictionary<long, Follower> _followers = [];
+    private readonly Dictionary<long, QuorumFollower> _followers = [];
     private readonly Dictionary<string, bool> _votes = new(StringComparer.Ordinal);
     private long _markedAt = -1;
     private long _changedAt;
@@ -252,7 +252,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             }
         }
 
-        _followers[number] = new Follower(member.Name, member.Token) { CountsFrom = member.IsWhole && handshake.HeardInEpoch == Epoch ? 0 : long.MaxValue };
+        _followers[number] = new QuorumFollower(member.Name, member.Token) { CountsFrom = member.IsWhole && handshake.HeardInEpoch == Epoch ? 0 : long.MaxValue };
     }
 
     /// <summary>Forgets a replica whose connection has closed.</summary>
@@ -419,7 +419,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     }
 
     /// <summary>Finds a replica that has caught up and still waits for the quorum mark that makes its acknowledgements count again.</summary>
-    private Follower? FindNewcomer()
+    private QuorumFollower? FindNewcomer()
     {
         foreach (var follower in _followers.Values)
         {
@@ -447,7 +447,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return false;
     }
 
-    private sealed class Follower(string name, string token)
+    private sealed class QuorumFollower(string name, string token)
     {
         public string Name { get; } = name;
 

@@ -22,7 +22,7 @@ internal sealed class ClientState
     /// <summary>The client's subscriptions: one set each for channels, patterns and shard channels.</summary>
     private readonly HashSet<string>[] _subscriptions = [new(StringComparer.Ordinal), new(StringComparer.Ordinal), new(StringComparer.Ordinal)];
 
-    private SharedIdentity? _identity;
+    private SharedConnectionIdentity? _identity;
     private bool _isBroadcast;
 
     /// <summary>Whether a master that trusts the router has reported the client's user.</summary>
@@ -78,8 +78,8 @@ internal sealed class ClientState
     public bool HearsRedirectedInvalidations => _subscriptions[0].Contains(InvalidationChannel);
 
     /// <summary>The identity under which the client shares connections to masters; null if the client needs dedicated connections.</summary>
-    public SharedIdentity? Identity => _identity ??= User is null || Listens || IsTracking || _settings.ContainsKey("client|import-source") ? null
-        : new SharedIdentity(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0",
+    public SharedConnectionIdentity? Identity => _identity ??= User is null || Listens || IsTracking || _settings.ContainsKey("client|import-source") ? null
+        : new SharedConnectionIdentity(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0",
             _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
 
     /// <summary>The requests that replay the client's connection state, except the login and the subscriptions.</summary>

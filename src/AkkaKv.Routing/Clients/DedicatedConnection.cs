@@ -11,7 +11,7 @@ namespace AkkaKv.Routing.Clients;
 /// One client's dedicated connection to a master. It has the client's state, carries the requests that cannot use a shared connection, and receives the
 /// client's push messages.
 /// </summary>
-internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address) : MasterConnection(lane.Shard, address)
+internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress address) : MasterConnection(lane.Shard, address)
 {
     private const int LoadedScriptsMax = 1_000;
 
@@ -20,7 +20,7 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
     private bool _isHome;
     private int _requiredCount;
 
-    public ShardLane Lane => lane;
+    public ClientShardRoute Lane => lane;
 
     /// <summary>The transaction that is open at the master, and how many of its bytes were sent.</summary>
     public (RoutedTransaction Transaction, int Length)? OpenTransaction { get; set; }

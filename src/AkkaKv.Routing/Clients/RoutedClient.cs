@@ -32,12 +32,12 @@ internal sealed class RoutedClient : RouterEndpoint
         (Loop, Id, Address, LocalAddress) = (loop, id, address, localAddress);
         ConnectedAtMs = ActiveAtMs = loop.NowMs;
         Queue = new RequestQueue(loop.Requests);
-        Lanes = new ClientLanes(this);
+        Lanes = new ClientShardRoutes(this);
         Limits = new ClientLimits(this);
         Notices = new ClientNotices(this);
         Replies = new ReplyHandler(this);
         Forwarder = new Forwarder(this);
-        Turn = new ChangeTurn(this);
+        Turn = new DefinitionChangeTicket(this);
     }
 
     public RouterLoop Loop { get; }
@@ -56,7 +56,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public RequestQueue Queue { get; }
 
-    public ClientLanes Lanes { get; }
+    public ClientShardRoutes Lanes { get; }
 
     public ClientLimits Limits { get; }
 
@@ -66,7 +66,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public Forwarder Forwarder { get; }
 
-    public ChangeTurn Turn { get; }
+    public DefinitionChangeTicket Turn { get; }
 
     public OutputBuffer Output { get; } = new();
 
@@ -313,7 +313,7 @@ internal sealed class RoutedClient : RouterEndpoint
         var request = Loop.Requests.Take(arguments, Loop.Shards.HasSlots);
         Add(request);
         var command = _unreportedCommand = request.Command;
-        if (command.Rule.To != RouteTo.Router)
+        if (command.Rule.To != RoutingTarget.Router)
         {
             return;
         }

@@ -22,7 +22,7 @@ internal static class BlockingRequests
         var arguments = details.Resolved?.View ?? client.Loop.Requests.Parse(request);
 
         // For WAIT and WAITAOF, the master must also count the client's writes that came on shared connections.
-        if (request.Command.Rule.To == RouteTo.WrittenShards && connection.IsTrusted)
+        if (request.Command.Rule.To == RoutingTarget.WrittenShards && connection.IsTrusted)
         {
             connection.Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(client.Id)).View);
         }

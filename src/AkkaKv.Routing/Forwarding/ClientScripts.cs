@@ -11,7 +11,7 @@ internal sealed class ClientScripts(RoutedClient client)
     private RouterScripts Scripts => client.Loop.Common.Scripts;
 
     /// <summary>Whether a script request must wait for all earlier requests, because the script may publish or an earlier request may define it.</summary>
-    public bool MustWait(Request request, ShardLane lane)
+    public bool MustWait(Request request, ClientShardRoute lane)
     {
         if (client.Lanes.InFlight == lane.InFlight)
         {

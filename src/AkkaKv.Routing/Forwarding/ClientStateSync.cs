@@ -90,7 +90,7 @@ internal sealed class ClientStateSync(RoutedClient client)
         (Pending, _asked, request.State) = (null, null, RequestState.Answered);
     }
 
-    private static bool IsBehind(ShardLane lane) => lane.Shard.IsUp
+    private static bool IsBehind(ClientShardRoute lane) => lane.Shard.IsUp
         && (lane.Own is { IsIntroduced: true } own ? own.HasOwnRequests : lane.Client.State.NeedsAllShards && lane.Shard.IsInUse && lane.Refusal is null);
 
     private bool MustWaitForShards(Request request) => _affectsMessages || (request.Command.Name == "client|id" && client.Loop.NowMs - _sinceMs < IdWaitMaxMs);

@@ -12,7 +12,7 @@ internal sealed class ClientTransactions(RoutedClient client)
     /// <summary>The transaction that the next request would belong to.</summary>
     public RoutedTransaction? Open { get; private set; }
 
-    public Watch? Watch { get; private set; }
+    public TransactionWatch? Watch { get; private set; }
 
     /// <summary>
     /// Whether a master has accepted MULTI for this login. Until then the router waits for MULTI's reply, to know whether the following commands are queued or
@@ -85,7 +85,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         return Request.NoSlot;
     }
 
-    public ShardLane LaneOf(RoutedTransaction transaction) => (transaction.Slot >= 0 ? transaction.Slot : transaction.ExpectedSlot) is >= 0 and var slot
+    public ClientShardRoute LaneOf(RoutedTransaction transaction) => (transaction.Slot >= 0 ? transaction.Slot : transaction.ExpectedSlot) is >= 0 and var slot
         ? client.Lanes.Of(client.Loop.Shards.OwnerOf(slot))
         : transaction.Connection is { IsUsable: true } connection ? connection.Lane : client.Lanes.Home!;
 
@@ -212,8 +212,8 @@ internal sealed class ClientTransactions(RoutedClient client)
             return RouterErrors.NotInTransaction;
         }
 
-        if (client.Loop.Shards.HasSlots && request.Command.Rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.Cursor or RouteTo.Owners
-            or RouteTo.Query or RouteTo.IndexDefinitions)
+        if (client.Loop.Shards.HasSlots && request.Command.Rule.To is RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.Cursor or RoutingTarget.Owners
+            or RoutingTarget.Query or RoutingTarget.IndexDefinitions)
         {
             return RouterErrors.SeveralShardsInTransaction;
         }
@@ -251,7 +251,7 @@ internal sealed class ClientTransactions(RoutedClient client)
             case RouterAction.Watch when request.Lane?.Current is DedicatedConnection connection:
                 if (Watch?.Connection != connection)
                 {
-                    Watch = new Watch(connection, request.Slot) { IsLost = Unwatch(Watch) };
+                    Watch = new TransactionWatch(connection, request.Slot) { IsLost = Unwatch(Watch) };
                 }
 
                 break;
@@ -292,7 +292,7 @@ internal sealed class ClientTransactions(RoutedClient client)
     }
 
     /// <summary>Ends a client's WATCH. Returns whether there was a watch to end.</summary>
-    private static bool Unwatch(Watch? watch)
+    private static bool Unwatch(TransactionWatch? watch)
     {
         if (watch?.Connection is { State: ConnectionState.Ready, OpenTransaction: null } connection)
         {

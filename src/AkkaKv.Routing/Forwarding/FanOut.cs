@@ -20,9 +20,9 @@ internal sealed class FanOut(RoutedClient client)
     /// <summary>Whether a request outside a transaction must be split into parts.</summary>
     public bool Applies(Request request) => Shards.HasSlots && request.Command.Rule.To switch
     {
-        RouteTo.SplitKeys => request.Slot == Request.SeveralSlots,
-        RouteTo.AllShards or RouteTo.LiveShards or RouteTo.WrittenShards or RouteTo.Cursor => request.Slot == Request.NoSlot,
-        RouteTo.Owners or RouteTo.Query or RouteTo.IndexDefinitions => true,
+        RoutingTarget.SplitKeys => request.Slot == Request.SeveralSlots,
+        RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.WrittenShards or RoutingTarget.Cursor => request.Slot == Request.NoSlot,
+        RoutingTarget.Owners or RoutingTarget.Query or RoutingTarget.IndexDefinitions => true,
         _ => false,
     };
 
@@ -42,23 +42,23 @@ internal sealed class FanOut(RoutedClient client)
         if (details.Parts is not { } parts)
         {
             parts = details.Parts = [];
-            if (rule.To == RouteTo.SplitKeys)
+            if (rule.To == RoutingTarget.SplitKeys)
             {
                 Split(request, keyIndexes: null);
             }
-            else if (rule.To == RouteTo.Cursor)
+            else if (rule.To == RoutingTarget.Cursor)
             {
                 AddScan(request);
             }
         }
-        else if (rule.To == RouteTo.SplitKeys && details.PartsVersion != Shards.Version)
+        else if (rule.To == RoutingTarget.SplitKeys && details.PartsVersion != Shards.Version)
         {
             List<int> keyIndexes = [.. parts.Where(IsUnsent).SelectMany(part => part.Details!.KeyIndexes!).Order()];
             RemoveUnsent(parts);
             Split(request, keyIndexes);
         }
 
-        if (details.Rounds is null && rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.WrittenShards or RouteTo.Owners)
+        if (details.Rounds is null && rule.To is RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.WrittenShards or RoutingTarget.Owners)
         {
             ChooseShards(request, parts);
         }
@@ -111,9 +111,9 @@ internal sealed class FanOut(RoutedClient client)
 
     private MultiRoundRequest? BeginRounds(Request request) => request.Command.Rule switch
     {
-        { To: RouteTo.Query } => new DistributedQuery(client, request),
-        { To: RouteTo.IndexDefinitions } => new IndexDefinitionChange(client, request),
-        { Merge: MergeBy.IndexInfo } => new IndexDescription(client, request),
+        { To: RoutingTarget.Query } => new DistributedQuery(client, request),
+        { To: RoutingTarget.IndexDefinitions } => new IndexDefinitionChange(client, request),
+        { Merge: ReplyMergeMode.IndexInfo } => new DistributedIndexInfo(client, request),
         _ => null,
     };
 
@@ -122,9 +122,9 @@ internal sealed class FanOut(RoutedClient client)
     {
         var wanted = Shards.All.Where(shard => request.Command.Rule.To switch
         {
-            RouteTo.LiveShards => shard is { IsInUse: true, IsUp: true },
-            RouteTo.WrittenShards => shard.IsInUse && client.Lanes.Of(shard).HasWrites,
-            RouteTo.Owners => shard.HasSlots,
+            RoutingTarget.LiveShards => shard is { IsInUse: true, IsUp: true },
+            RoutingTarget.WrittenShards => shard.IsInUse && client.Lanes.Of(shard).HasWrites,
+            RoutingTarget.Owners => shard.HasSlots,
             _ => shard.IsInUse,
         }).Select(client.Lanes.Of).DefaultIfEmpty(client.Lanes.Home!).ToList();
         foreach (var part in parts.Where(part => IsUnsent(part) && !wanted.Contains(part.Lane!)).ToArray())
@@ -216,7 +216,7 @@ internal sealed class FanOut(RoutedClient client)
         RequestWriter.Write(AddPart(request, client.Lanes.Of(Shards.All[cursor.Shard])).Bytes, new OwnedArguments([.. words]).View);
     }
 
-    public Request AddPart(Request request, ShardLane lane)
+    public Request AddPart(Request request, ClientShardRoute lane)
     {
         var part = Pool.TakeEmpty();
         (part.Command, part.Lane, part.Blocks, part.HasCaching, part.EnsureDetails().Whole) = (request.Command, lane, request.Blocks,

@@ -55,7 +55,7 @@ internal sealed class Forwarder
     /// <summary>Whether a request of the client was refused or lost. Nothing is sent until <see cref="RequestRecovery"/> has run.</summary>
     public bool NeedsRecovery { get; set; }
 
-    private ClientLanes Lanes => _client.Lanes;
+    private ClientShardRoutes Lanes => _client.Lanes;
 
     private RequestQueue Queue => _client.Queue;
 
@@ -236,12 +236,12 @@ internal sealed class Forwarder
             return true;
         }
 
-        if (to == RouteTo.Router)
+        if (to == RoutingTarget.Router)
         {
             return action != RouterAction.Caching;
         }
 
-        return action is RouterAction.Replication or RouterAction.FlushScripts || (to != RouteTo.SplitKeys && FanOut.Applies(request));
+        return action is RouterAction.Replication or RouterAction.FlushScripts || (to != RoutingTarget.SplitKeys && FanOut.Applies(request));
     }
 
     /// <summary>Whether later requests must wait for this request's reply. A request for several slots is refused as a whole when one of the slots moves, while the other slots are still served.</summary>
@@ -287,7 +287,7 @@ internal sealed class Forwarder
     private bool TrySendParts(Request request)
     {
         var parts = FanOut.MakeParts(request);
-        var mayBeDeniedInPart = request.Command is { MayWrite: true, Rule.To: RouteTo.SplitKeys } && parts.Count > 1 && !_client.State.MustLogIn
+        var mayBeDeniedInPart = request.Command is { MayWrite: true, Rule.To: RoutingTarget.SplitKeys } && parts.Count > 1 && !_client.State.MustLogIn
             && (_loop.Settings.HasKeyRules || _loop.NowMs < _loop.Common.UsersChangeUntilMs);
         if (mayBeDeniedInPart && !TryCheckRights(request))
         {
@@ -335,7 +335,7 @@ internal sealed class Forwarder
         return true;
     }
 
-    private ShardLane ChooseLane(Request request)
+    private ClientShardRoute ChooseLane(Request request)
     {
         if (request.Transaction is { } transaction)
         {
@@ -354,10 +354,10 @@ internal sealed class Forwarder
         }
 
         // A script without keys runs at the same shard for every client.
-        return request.Command.Rule.To == RouteTo.Keys && _loop.Shards.HasSlots && _loop.Shards.PickLive(0) is { } first ? Lanes.Of(first) : Lanes.Home!;
+        return request.Command.Rule.To == RoutingTarget.Keys && _loop.Shards.HasSlots && _loop.Shards.PickLive(0) is { } first ? Lanes.Of(first) : Lanes.Home!;
     }
 
-    private bool MustFollowOtherShards(Request request, ShardLane lane) => request.Command.Action switch
+    private bool MustFollowOtherShards(Request request, ClientShardRoute lane) => request.Command.Action switch
     {
         // While slots move, an earlier write may be refused here and go to another shard.
         RouterAction.Publish => Lanes.InFlight > lane.InFlight || (_hasSentKeys && _loop.Shards.AreSlotsMoving),
@@ -406,7 +406,7 @@ internal sealed class Forwarder
     }
 
     /// <summary>Handles a request for which no connection to a master is available. Returns true if the request has timed out and been answered.</summary>
-    private bool WaitOrGiveUp(Request request, ShardLane? lane)
+    private bool WaitOrGiveUp(Request request, ClientShardRoute? lane)
     {
         var sinceMs = Math.Max(request.ArrivedAtNanoseconds / 1_000_000, lane is null ? long.MinValue : lane.WaitingSinceMs ??= _loop.NowMs);
 
@@ -425,7 +425,7 @@ internal sealed class Forwarder
         }
 
         // Giving up on a request may also drop the client's later requests.
-        if (Lanes.InFlight > 0 && request.Command.Rule.To == RouteTo.Router)
+        if (Lanes.InFlight > 0 && request.Command.Rule.To == RoutingTarget.Router)
         {
             return false;
         }
@@ -466,7 +466,7 @@ internal sealed class Forwarder
         }
 
         // Answer as if timed out: job workers treat an error from a blocking command as fatal.
-        if (request is { Blocks: true, Details.WaitsUntilMs: not null, Command.Rule.To: not RouteTo.WrittenShards })
+        if (request is { Blocks: true, Details.WaitsUntilMs: not null, Command.Rule.To: not RoutingTarget.WrittenShards })
         {
             _client.Replies.Answer(request, _client.Replies.NullArray);
             return;

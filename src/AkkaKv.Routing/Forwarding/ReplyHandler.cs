@@ -181,7 +181,7 @@ internal sealed class ReplyHandler(RoutedClient client)
     }
 
     private static bool ConcernsConnection(Request request) =>
-        request.Transaction is { } transaction ? request.IsQueued || transaction.StateChanges is not null : request.Command.Rule.To == RouteTo.Router;
+        request.Transaction is { } transaction ? request.IsQueued || transaction.StateChanges is not null : request.Command.Rule.To == RoutingTarget.Router;
 
     private void Push(ReadOnlySpan<byte> message, Request? behind)
     {

@@ -109,7 +109,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
             return command.Action == RouterAction.Replication ? FindReplicationRefusal(request) : null;
         }
 
-        if (command.Rule.To == RouteTo.Refused)
+        if (command.Rule.To == RoutingTarget.Refused)
         {
             return RouterErrors.Refused($"ERR {command.Rule.Reason}");
         }
@@ -123,7 +123,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
     }
 
     private bool MaySplit(Request request) =>
-        request.Command.Rule.To == RouteTo.SplitKeys
+        request.Command.Rule.To == RoutingTarget.SplitKeys
             && (!MsetexArguments.Has(request.Command.Row!) || MsetexArguments.MaySplit(client.Loop.Requests.Parse(request)));
 
     /// <summary>

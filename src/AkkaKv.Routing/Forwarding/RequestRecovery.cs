@@ -20,7 +20,7 @@ internal sealed class RequestRecovery(RoutedClient client)
     /// <summary>A blocking request that a master refuses only after this long had first been accepted, so its earlier refusals do not count.</summary>
     private const long AcceptedAfterMs = 500;
 
-    private readonly Dictionary<ShardLane, LaneHistory> _lanes = [];
+    private readonly Dictionary<ClientShardRoute, ShardRetryHistory> _lanes = [];
     private readonly HashSet<RoutedTransaction> _unfinished = [];
 
     private ReplyHandler Replies => client.Replies;
@@ -172,7 +172,7 @@ internal sealed class RequestRecovery(RoutedClient client)
             return false;
         }
 
-        if (MayWrite(request) || (++request.EnsureDetails().TimesLost > TimesLostMax && request.Command.Rule.To != RouteTo.Router && !request.Blocks))
+        if (MayWrite(request) || (++request.EnsureDetails().TimesLost > TimesLostMax && request.Command.Rule.To != RoutingTarget.Router && !request.Blocks))
         {
             Replies.Fail(request, RouterErrors.UnknownOutcome);
         }
@@ -270,10 +270,10 @@ internal sealed class RequestRecovery(RoutedClient client)
         request.State = request.Root.State = RequestState.Unsent;
     }
 
-    private LaneHistory HistoryOf(ShardLane lane) => _lanes.TryGetValue(lane, out var history) ? history : _lanes[lane] = new LaneHistory();
+    private ShardRetryHistory HistoryOf(ClientShardRoute lane) => _lanes.TryGetValue(lane, out var history) ? history : _lanes[lane] = new ShardRetryHistory();
 
     /// <summary>Recovery's record for one shard: the client's writes after the current request, and the earlier requests that are retried.</summary>
-    private sealed class LaneHistory
+    private sealed class ShardRetryHistory
     {
         public bool HasWrite { get; set; }
 

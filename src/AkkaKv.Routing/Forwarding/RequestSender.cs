@@ -12,9 +12,9 @@ internal sealed class RequestSender(RoutedClient client)
 
     private ClientTransactions Transactions => client.Forwarder.Transactions;
 
-    public bool MustDrain(Request request, ShardLane lane) => lane.MustDrain(request, MayShare(request));
+    public bool MustDrain(Request request, ClientShardRoute lane) => lane.MustDrain(request, MayShare(request));
 
-    public MasterConnection? FindConnection(Request request, ShardLane lane) => lane.FindConnection(MayShare(request), request.Command.MayWrite);
+    public MasterConnection? FindConnection(Request request, ClientShardRoute lane) => lane.FindConnection(MayShare(request), request.Command.MayWrite);
 
     /// <summary>After PSYNC, passes a request through without expecting a reply. Returns false before PSYNC.</summary>
     public bool TryTunnel(Request request)
@@ -29,7 +29,7 @@ internal sealed class RequestSender(RoutedClient client)
     }
 
     /// <summary>Sends a request on a connection to its master. Returns false if the client's in-flight requests must be answered first.</summary>
-    public bool TrySend(Request request, ShardLane lane, MasterConnection connection)
+    public bool TrySend(Request request, ClientShardRoute lane, MasterConnection connection)
     {
         request.FramesLeft = 1;
         if (connection is DedicatedConnection own)
@@ -46,7 +46,7 @@ internal sealed class RequestSender(RoutedClient client)
         request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare
             && client.State.Identity is not null;
 
-    private bool TrySendOnOwn(Request request, ShardLane lane, DedicatedConnection own)
+    private bool TrySendOnOwn(Request request, ClientShardRoute lane, DedicatedConnection own)
     {
         client.Queue.Split(request);
         var command = request.Command;
@@ -63,7 +63,7 @@ internal sealed class RequestSender(RoutedClient client)
             return true;
         }
 
-        if (request.Blocks && command.Rule.To == RouteTo.WrittenShards && !lane.ConfirmHasAllWrites(own))
+        if (request.Blocks && command.Rule.To == RoutingTarget.WrittenShards && !lane.ConfirmHasAllWrites(own))
         {
             client.Replies.Fail(request, RouterErrors.WaitAfterMasterChange);
             return true;

@@ -5,7 +5,7 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Forwarding;
 
 /// <summary>A client's watched keys. Only the connection that was sent WATCH knows whether they have changed.</summary>
-internal sealed class Watch(DedicatedConnection connection, int slot)
+internal sealed class TransactionWatch(DedicatedConnection connection, int slot)
 {
     public DedicatedConnection Connection => connection;
 
@@ -16,9 +16,9 @@ internal sealed class Watch(DedicatedConnection connection, int slot)
 }
 
 /// <summary>A transaction from its MULTI on. Nothing of it runs before EXEC, so it can be queued again on another connection.</summary>
-internal sealed class RoutedTransaction(Watch? watch)
+internal sealed class RoutedTransaction(TransactionWatch? watch)
 {
-    public Watch? Watch => watch;
+    public TransactionWatch? Watch => watch;
 
     /// <summary>The transaction's MULTI and queued commands, in RESP.</summary>
     public ByteBuffer Log { get; } = new();

@@ -369,7 +369,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         if (!challenge.IsError)
         {
             var trust = RouterRequestBuilder.Routed(
-                ["TRUST", Commands.Sessions.RouterProof.Of(secret.Current, challenge.Text), RouterRequestBuilder.Number(Id), .. Origin]);
+                ["TRUST", Commands.Sessions.RouterChallengeResponse.Of(secret.Current, challenge.Text), RouterRequestBuilder.Number(Id), .. Origin]);
             if (secret.Previous.Length > 0)
             {
                 Ask(trust.View, reply => OnFirstProofAnswered(reply, secret.Previous));

@@ -24,7 +24,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     private const long ProofRetryMs = 5_000;
 
     private readonly HashSet<MasterConnection> _connections = [];
-    private readonly Dictionary<(SharedIdentity Identity, bool CarriesWrites), SharedConnection> _shared = [];
+    private readonly Dictionary<(SharedConnectionIdentity Identity, bool CarriesWrites), SharedConnection> _shared = [];
     private readonly HashSet<RoutedClient> _waiters = [];
     private bool _isReportedDown;
     private bool _isUnreachable;
@@ -101,7 +101,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public void ExpectHandover() => _handoverUntilMs = loop.NowMs + loop.Limits.HandoverTimeoutMs;
 
     /// <summary>The shared connection for an identity, which may still be connecting; null if there can be none.</summary>
-    public SharedConnection? FindShared(SharedIdentity identity, bool carriesWrites)
+    public SharedConnection? FindShared(SharedConnectionIdentity identity, bool carriesWrites)
     {
         if (_shared.TryGetValue((identity, carriesWrites), out var known) && !(known.State == ConnectionState.Closed && known.IsObsolete))
         {

@@ -23,12 +23,12 @@ internal static class ReplyMerge
     {
         var (parts, by) = (request.Details!.Parts!, request.Command.Rule.Merge);
         var replies = parts.ConvertAll(part => part.Reply);
-        if (by == MergeBy.OneSucceeds && !replies.TrueForAll(IsError))
+        if (by == ReplyMergeMode.OneSucceeds && !replies.TrueForAll(IsError))
         {
             replies.RemoveAll(IsError);
         }
 
-        if (by == MergeBy.IndexInfo && replies.Find(IsUnknownIndex) is { } unknown && !replies.TrueForAll(IsError))
+        if (by == ReplyMergeMode.IndexInfo && replies.Find(IsUnknownIndex) is { } unknown && !replies.TrueForAll(IsError))
         {
             // The error keeps its usual prefix, so a client that matches it creates the index, which adds it at the remaining shards.
             output.Write([.. unknown.Span[..^2], .. " at some shards only; repeat the command that created or dropped it through the router\r\n"u8]);
@@ -43,43 +43,43 @@ internal static class ReplyMerge
 
         switch (by, (char)replies[0].Span[0])
         {
-            case (MergeBy.Sum or MergeBy.OneSucceeds, ':'):
+            case (ReplyMergeMode.Sum or ReplyMergeMode.OneSucceeds, ':'):
                 WriteHeader(output, ':', replies.Sum(reply => ReadInteger(reply.Span)));
                 break;
-            case (MergeBy.Minimum, ':'):
+            case (ReplyMergeMode.Minimum, ':'):
                 WriteHeader(output, ':', replies.Min(reply => ReadInteger(reply.Span)));
                 break;
-            case (MergeBy.Minimum, '*'):
+            case (ReplyMergeMode.Minimum, '*'):
                 WriteMinima(replies, output);
                 break;
-            case (MergeBy.Elements, '*'):
+            case (ReplyMergeMode.Elements, '*'):
                 WriteArray([.. replies.SelectMany(Slices)], output);
                 break;
-            case (MergeBy.CommonElements, '*' or '~'):
+            case (ReplyMergeMode.CommonElements, '*' or '~'):
                 WriteCommonElements(replies, output);
                 break;
-            case (MergeBy.IndexInfo, '*' or '%'):
+            case (ReplyMergeMode.IndexInfo, '*' or '%'):
                 IndexInfoMerge.Write(replies, output);
                 break;
-            case (MergeBy.Values, '*'):
+            case (ReplyMergeMode.Values, '*'):
                 WriteArray([.. parts.SelectMany(part => part.Details!.KeyIndexes!.Zip(Slices(part.Reply))).OrderBy(value => value.First)
                     .Select(value => value.Second)], output);
                 break;
-            case (MergeBy.SlowLog, '*'):
+            case (ReplyMergeMode.SlowLog, '*'):
                 var count = arguments.Count > 2 && DecimalNumber.TryParse(arguments[2], out long asked) ? asked : SlowLogDefault;
                 WriteArray([.. replies.SelectMany(Slices).OrderByDescending(TimeOfSlowEntry).Take(count is < 0 or > int.MaxValue ? int.MaxValue : (int)count)],
                     output);
                 break;
-            case (MergeBy.AnyValue, _):
+            case (ReplyMergeMode.AnyValue, _):
                 var values = replies.FindAll(reply => reply.Span is not ([(byte)'_', ..] or [_, (byte)'-', ..]));
                 output.Write(values.Count == 0 ? replies[0].Span : values[(int)((ulong)request.ArrivedAtNanoseconds / 1000 % (ulong)values.Count)].Span);
                 break;
-            case (MergeBy.Info, '$' or '='):
+            case (ReplyMergeMode.Info, '$' or '='):
                 var missing = shardCount - parts.Count(part => part.Lane?.Shard.HasSlots != false);
                 WriteText(
                     replies[0], InfoMerge.Of(replies.ConvertAll(ReadText)) + (missing > 0 ? $"\r\n# Router\r\nshards_missing:{missing}\r\n" : ""), output);
                 break;
-            case (MergeBy.Clients, '$' or '='):
+            case (ReplyMergeMode.Clients, '$' or '='):
                 WriteText(replies[0], ListClients(replies), output);
                 break;
             default:

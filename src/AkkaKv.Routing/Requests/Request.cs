@@ -65,7 +65,7 @@ internal sealed class Request(bool isForGroups = false)
     public long ArrivedAtNanoseconds { get; set; }
 
     /// <summary>The lane on which the request was last sent.</summary>
-    public ShardLane? Lane { get; set; }
+    public ClientShardRoute? Lane { get; set; }
 
     /// <summary>Whether <see cref="RequestPlanner"/> has processed the request. Stays set on a retry.</summary>
     public bool IsPlanned { get; set; }

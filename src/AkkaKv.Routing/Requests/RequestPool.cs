@@ -53,7 +53,7 @@ internal sealed class RequestPool
         {
             request.Slot = row.OnlyKeyAt > 0 ? KeySlot.Of(arguments[row.OnlyKeyAt]) : SlotOfKeys(row, arguments);
         }
-        else if (hasSlots && request.Command.Rule.To == RouteTo.QueryCursor)
+        else if (hasSlots && request.Command.Rule.To == RoutingTarget.QueryCursor)
         {
             request.Slot = SlotOfCursor(arguments);
         }

@@ -15,21 +15,21 @@ internal sealed class RoutedCommand
         Name = row.FullName;
         Rule = row.Routing ?? throw new InvalidOperationException($"The row of {row.FullName} has no routing rule.");
         Action = Rule.Action;
-        MayBlock = row.Has(CommandFlags.Blocking) || Rule.To == RouteTo.WrittenShards;
-        var reportsOnly = Rule.To == RouteTo.Router || (Rule.To == RouteTo.AllShards && !Rule.Changes) || Rule.Merge == MergeBy.Clients || Name == "config|get";
+        MayBlock = row.Has(CommandFlags.Blocking) || Rule.To == RoutingTarget.WrittenShards;
+        var reportsOnly = Rule.To == RoutingTarget.Router || (Rule.To == RoutingTarget.AllShards && !Rule.Changes) || Rule.Merge == ReplyMergeMode.Clients || Name == "config|get";
         MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript)
             || (row.Has(CommandFlags.Admin) && !reportsOnly);
 
         // MIGRATE waits for another server, and a long script must not hold up the BUSY errors for other clients, so neither shares a connection.
-        IsPlain = Rule.To is RouteTo.Keys or RouteTo.SplitKeys
+        IsPlain = Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys
             ? !MayBlock && !row.Has(CommandFlags.RunsScript | CommandFlags.Admin) && Name != "migrate"
             : Name is "ping" or "echo" or "time" or "publish";
-        MayJoinGroup = IsPlain && Action == RouterAction.None && Rule.To is RouteTo.Keys or RouteTo.SplitKeys;
+        MayJoinGroup = IsPlain && Action == RouterAction.None && Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys;
         IsAllowedWhenSubscribed = row.Has(CommandFlags.SubscribedContext);
         Repeat = RepeatableWrites.Rules.GetValueOrDefault(Name);
     }
 
-    private RoutedCommand() => (Name, Rule, MayWrite, IsAllowedWhenSubscribed) = ("", new RoutingRule(RouteTo.AnyShard), true, true);
+    private RoutedCommand() => (Name, Rule, MayWrite, IsAllowedWhenSubscribed) = ("", new RoutingRule(RoutingTarget.AnyShard), true, true);
 
     /// <summary>
     /// A command that is not in the table, or has the wrong number of arguments. Any master can produce the error, and a master with modules or renamed
@@ -60,7 +60,7 @@ internal sealed class RoutedCommand
 
     public bool IsAllowedWhenSubscribed { get; }
 
-    public RepeatRule Repeat { get; }
+    public WriteRepeatRule Repeat { get; }
 
     /// <summary>Whether the command, once accepted, changes the client state that the router keeps.</summary>
     public bool ChangesState => Action is RouterAction.Login or RouterAction.Remember or RouterAction.Subscription or RouterAction.Reset;

@@ -7,13 +7,13 @@ namespace AkkaKv.Routing.Searching;
 internal sealed class DefinitionChangeQueue
 {
     private readonly Lock _gate = new();
-    private readonly LinkedList<Place> _places = [];
+    private readonly LinkedList<QueuedDefinitionChange> _places = [];
     private long _movedAtMs = long.MinValue;
 
     /// <summary>When the last turn in the queue of index definition changes ended.</summary>
     public long MovedAtMs => Volatile.Read(ref _movedAtMs);
 
-    public LinkedListNode<Place> Join(Place place)
+    public LinkedListNode<QueuedDefinitionChange> Join(QueuedDefinitionChange place)
     {
         lock (_gate)
         {
@@ -22,7 +22,7 @@ internal sealed class DefinitionChangeQueue
     }
 
     /// <summary>Whether it is a queued request's turn to change index definitions. Once true, this stays true until <see cref="Leave"/>.</summary>
-    public bool HasTurn(LinkedListNode<Place> node)
+    public bool HasTurn(LinkedListNode<QueuedDefinitionChange> node)
     {
         lock (_gate)
         {
@@ -31,7 +31,7 @@ internal sealed class DefinitionChangeQueue
     }
 
     /// <summary>Removes a request from the queue. Returns the client that has become the first in the queue; null if the first has not changed.</summary>
-    public RoutedClient? Leave(LinkedListNode<Place> node, long nowMs)
+    public RoutedClient? Leave(LinkedListNode<QueuedDefinitionChange> node, long nowMs)
     {
         lock (_gate)
         {
@@ -48,7 +48,7 @@ internal sealed class DefinitionChangeQueue
     }
 
     /// <summary>One request in the queue of index definition changes.</summary>
-    internal sealed class Place(RoutedClient client, bool isFlush)
+    internal sealed class QueuedDefinitionChange(RoutedClient client, bool isFlush)
     {
         public RoutedClient Client => client;
 

@@ -159,14 +159,14 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
                 functionBody(line);
                 return default;
             default:
-                Primary primary = PrimaryExpression();
+                PrimaryExpressionInfo primary = PrimaryExpression();
                 return new ExpressionFacts { Description = primary.Description, IsCall = primary.IsCall, Root = primary.Root };
         }
     }
 
-    public Primary PrimaryExpression()
+    public PrimaryExpressionInfo PrimaryExpression()
     {
-        Primary primary;
+        PrimaryExpressionInfo primary;
         Variable? root = null;
         switch (tokens.Current.Kind)
         {
@@ -179,7 +179,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
                 break;
             case TokenKind.Name:
                 Token name = tokens.Current;
-                primary = new Primary(IsCall: false, IsAssignable: true, Scope.Describe(Variable(), out root)) { Root = root };
+                primary = new PrimaryExpressionInfo(IsCall: false, IsAssignable: true, Scope.Describe(Variable(), out root)) { Root = root };
                 if (root is null)
                 {
                     Globals.Add(name);
@@ -195,7 +195,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
             switch (tokens.Current.Kind)
             {
                 case (TokenKind)'.':
-                    primary = new Primary(IsCall: false, IsAssignable: true, $"field '{Field()}'") { Root = root };
+                    primary = new PrimaryExpressionInfo(IsCall: false, IsAssignable: true, $"field '{Field()}'") { Root = root };
                     break;
                 case (TokenKind)'[':
                     tokens.Advance();
@@ -203,17 +203,17 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
                     Expression();
                     string? constant = key.Kind == TokenKind.String && key.End == tokens.LastEnd ? PlainText(key) : null;
                     tokens.Require(']');
-                    primary = new Primary(IsCall: false, IsAssignable: true, constant is null ? null : $"field '{constant}'") { Root = root };
+                    primary = new PrimaryExpressionInfo(IsCall: false, IsAssignable: true, constant is null ? null : $"field '{constant}'") { Root = root };
                     break;
                 case (TokenKind)':':
                     tokens.Advance();
                     tokens.Name();
                     CallArguments();
-                    primary = new Primary(IsCall: true, IsAssignable: false, null) { Root = root };
+                    primary = new PrimaryExpressionInfo(IsCall: true, IsAssignable: false, null) { Root = root };
                     break;
                 case (TokenKind)'(' or TokenKind.String or (TokenKind)'{':
                     CallArguments();
-                    primary = new Primary(IsCall: true, IsAssignable: false, null) { Root = root };
+                    primary = new PrimaryExpressionInfo(IsCall: true, IsAssignable: false, null) { Root = root };
                     break;
                 default:
                     return primary;
@@ -325,7 +325,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     }
 
     /// <summary>The properties of a parsed prefix expression, which may be a call or an assignment target.</summary>
-    public readonly record struct Primary(bool IsCall, bool IsAssignable, string? Description)
+    public readonly record struct PrimaryExpressionInfo(bool IsCall, bool IsAssignable, string? Description)
     {
         /// <summary>The local variable that the expression starts with.</summary>
         public Variable? Root { get; init; }

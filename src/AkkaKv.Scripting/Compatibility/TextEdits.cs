@@ -5,16 +5,16 @@ namespace AkkaKv.Scripting.Compatibility;
 /// <summary>Changes to a text, collected in any order and applied at once.</summary>
 internal sealed class TextEdits
 {
-    private readonly List<Edit> _edits = [];
+    private readonly List<SourceTextEdit> _edits = [];
 
     /// <summary>Puts <paramref name="text"/> before the byte at <paramref name="position"/>.</summary>
-    public void Insert(int position, string text) => _edits.Add(new Edit(position, position, text, _edits.Count));
+    public void Insert(int position, string text) => _edits.Add(new SourceTextEdit(position, position, text, _edits.Count));
 
     /// <summary>Like <see cref="Insert"/>, but before earlier insertions at this position, to wrap text that may already be wrapped.</summary>
-    public void InsertOutside(int position, string text) => _edits.Add(new Edit(position, position, text, -_edits.Count));
+    public void InsertOutside(int position, string text) => _edits.Add(new SourceTextEdit(position, position, text, -_edits.Count));
 
     /// <summary>Replaces the source bytes from <paramref name="start"/> up to, but excluding, <paramref name="end"/>.</summary>
-    public void Replace(int start, int end, string text) => _edits.Add(new Edit(start, end, text, _edits.Count));
+    public void Replace(int start, int end, string text) => _edits.Add(new SourceTextEdit(start, end, text, _edits.Count));
 
     /// <summary>Applies all edits to the source and returns the resulting text.</summary>
     public byte[] Apply(ReadOnlySpan<byte> source, string before, string after)
@@ -25,7 +25,7 @@ internal sealed class TextEdits
         var result = new MemoryStream(source.Length + source.Length / 4 + before.Length + after.Length);
         result.Write(Encoding.Latin1.GetBytes(before));
         int position = 0;
-        foreach (Edit edit in _edits)
+        foreach (SourceTextEdit edit in _edits)
         {
             result.Write(source[position..edit.Start]);
             result.Write(Encoding.Latin1.GetBytes(edit.Text));
@@ -37,5 +37,5 @@ internal sealed class TextEdits
         return result.ToArray();
     }
 
-    private readonly record struct Edit(int Start, int End, string Text, int Order);
+    private readonly record struct SourceTextEdit(int Start, int End, string Text, int Order);
 }

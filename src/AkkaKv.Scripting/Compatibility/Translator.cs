@@ -289,7 +289,7 @@ internal sealed class Translator
 
     private void ExpressionStatement()
     {
-        ExpressionTranslator.Primary primary = _expressions.PrimaryExpression();
+        ExpressionTranslator.PrimaryExpressionInfo primary = _expressions.PrimaryExpression();
         if (primary.IsCall)
         {
             return;

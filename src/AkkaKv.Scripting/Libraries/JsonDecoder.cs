@@ -13,13 +13,13 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
     private readonly ReadOnlySpan<byte> _text = text;
     private int _position;
     private int _depth;
-    private Kind _kind;
+    private CjsonTokenKind _kind;
     private int _index;
     private string _error = "";
     private double _number;
     private bool _isTrue;
 
-    private enum Kind
+    private enum CjsonTokenKind
     {
         ObjectBegin,
         ObjectEnd,
@@ -48,24 +48,24 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
         Next();
         PushValue();
         Next();
-        Require(Kind.End, "the end");
+        Require(CjsonTokenKind.End, "the end");
     }
 
     private readonly LuaErrorException Unexpected(string expected)
     {
         string found = _kind switch
         {
-            Kind.Error => _error,
-            Kind.ObjectBegin => "T_OBJ_BEGIN",
-            Kind.ObjectEnd => "T_OBJ_END",
-            Kind.ArrayBegin => "T_ARR_BEGIN",
-            Kind.ArrayEnd => "T_ARR_END",
+            CjsonTokenKind.Error => _error,
+            CjsonTokenKind.ObjectBegin => "T_OBJ_BEGIN",
+            CjsonTokenKind.ObjectEnd => "T_OBJ_END",
+            CjsonTokenKind.ArrayBegin => "T_ARR_BEGIN",
+            CjsonTokenKind.ArrayEnd => "T_ARR_END",
             _ => "T_" + _kind.ToString().ToUpperInvariant(),
         };
         return new LuaErrorException($"Expected {expected} but found {found} at character {_index + 1}");
     }
 
-    private readonly void Require(Kind kind, string shown)
+    private readonly void Require(CjsonTokenKind kind, string shown)
     {
         if (_kind != kind)
         {
@@ -77,24 +77,24 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
     {
         switch (_kind)
         {
-            case Kind.String:
+            case CjsonTokenKind.String:
                 PushBytes(state, scratch.Written);
                 break;
-            case Kind.Number:
+            case CjsonTokenKind.Number:
                 PushNumber(state, _number);
                 break;
-            case Kind.Boolean:
+            case CjsonTokenKind.Boolean:
                 PushBoolean(state, _isTrue ? 1 : 0);
                 break;
-            case Kind.Null:
+            case CjsonTokenKind.Null:
                 PushLightUserData(state, 0);
                 break;
-            case Kind.ObjectBegin:
+            case CjsonTokenKind.ObjectBegin:
                 Descend();
                 PushObject();
                 _depth--;
                 break;
-            case Kind.ArrayBegin:
+            case CjsonTokenKind.ArrayBegin:
                 Descend();
                 PushArray();
                 _depth--;
@@ -117,27 +117,27 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
     {
         CreateTable(state, 0, 0);
         Next();
-        if (_kind == Kind.ObjectEnd)
+        if (_kind == CjsonTokenKind.ObjectEnd)
         {
             return;
         }
 
         while (true)
         {
-            Require(Kind.String, "object key string");
+            Require(CjsonTokenKind.String, "object key string");
             PushBytes(state, scratch.Written);
             Next();
-            Require(Kind.Colon, "colon");
+            Require(CjsonTokenKind.Colon, "colon");
             Next();
             PushValue();
             RawSet(state, -3);
             Next();
-            if (_kind == Kind.ObjectEnd)
+            if (_kind == CjsonTokenKind.ObjectEnd)
             {
                 return;
             }
 
-            Require(Kind.Comma, "comma or object end");
+            Require(CjsonTokenKind.Comma, "comma or object end");
             Next();
         }
     }
@@ -156,7 +156,7 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
         }
 
         Next();
-        if (_kind == Kind.ArrayEnd)
+        if (_kind == CjsonTokenKind.ArrayEnd)
         {
             return;
         }
@@ -166,12 +166,12 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
             PushValue();
             RawSetIndex(state, -2, i);
             Next();
-            if (_kind == Kind.ArrayEnd)
+            if (_kind == CjsonTokenKind.ArrayEnd)
             {
                 return;
             }
 
-            Require(Kind.Comma, "comma or array end");
+            Require(CjsonTokenKind.Comma, "comma or array end");
             Next();
         }
     }
@@ -185,24 +185,24 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
 
         _index = _position;
         byte current = Current;
-        Kind single = current switch
+        CjsonTokenKind single = current switch
         {
-            (byte)'{' => Kind.ObjectBegin,
-            (byte)'}' => Kind.ObjectEnd,
-            (byte)'[' => Kind.ArrayBegin,
-            (byte)']' => Kind.ArrayEnd,
-            (byte)':' => Kind.Colon,
-            (byte)',' => Kind.Comma,
-            _ => Kind.Error,
+            (byte)'{' => CjsonTokenKind.ObjectBegin,
+            (byte)'}' => CjsonTokenKind.ObjectEnd,
+            (byte)'[' => CjsonTokenKind.ArrayBegin,
+            (byte)']' => CjsonTokenKind.ArrayEnd,
+            (byte)':' => CjsonTokenKind.Colon,
+            (byte)',' => CjsonTokenKind.Comma,
+            _ => CjsonTokenKind.Error,
         };
-        if (single != Kind.Error)
+        if (single != CjsonTokenKind.Error)
         {
             _kind = single;
             _position++;
         }
         else if (current == 0)
         {
-            _kind = _position >= _text.Length ? Kind.End : Kind.Error;
+            _kind = _position >= _text.Length ? CjsonTokenKind.End : CjsonTokenKind.Error;
             _error = "invalid token";
         }
         else if (current == '"')
@@ -233,7 +233,7 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
 
     private void Fail(string error)
     {
-        _kind = Kind.Error;
+        _kind = CjsonTokenKind.Error;
         _error = error;
         _index = _position;
     }
@@ -243,7 +243,7 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
         ReadOnlySpan<byte> rest = _text[_position..];
         if (rest.StartsWith("true"u8) || rest.StartsWith("false"u8))
         {
-            _kind = Kind.Boolean;
+            _kind = CjsonTokenKind.Boolean;
             _isTrue = rest[0] == 't';
             _position += _isTrue ? 4 : 5;
             return true;
@@ -251,7 +251,7 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
 
         if (rest.StartsWith("null"u8))
         {
-            _kind = Kind.Null;
+            _kind = CjsonTokenKind.Null;
             _position += 4;
             return true;
         }
@@ -333,13 +333,13 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
         }
 
         _position = end;
-        _kind = Kind.Number;
+        _kind = CjsonTokenKind.Number;
         _number = double.Parse(_text[start..end], NumberStyles.Float, CultureInfo.InvariantCulture);
     }
 
     private void SetNumber(double value, bool isNegative)
     {
-        _kind = Kind.Number;
+        _kind = CjsonTokenKind.Number;
         _number = isNegative ? -value : value;
     }
 
@@ -407,7 +407,7 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
         }
 
         _position++;
-        _kind = Kind.String;
+        _kind = CjsonTokenKind.String;
     }
 
     private bool TryReadUnicode()

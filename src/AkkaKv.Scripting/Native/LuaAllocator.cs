@@ -18,20 +18,20 @@ internal sealed unsafe class LuaAllocator : IDisposable
     private const int LargestSmall = 512;
     private const int Step = 16;
 
-    private Heap* _heap;
+    private LuaHeapState* _heap;
 
     public LuaAllocator()
     {
-        _heap = (Heap*)NativeMemory.AllocZeroed((nuint)sizeof(Heap));
+        _heap = (LuaHeapState*)NativeMemory.AllocZeroed((nuint)sizeof(LuaHeapState));
         _heap->Arena = (byte*)NativeMemory.Alloc(ArenaBytes);
         _heap->LimitBytes = long.MaxValue;
     }
 
     /// <summary>The allocation function that Lua calls.</summary>
-    public static delegate* unmanaged[Cdecl]<Heap*, void*, nuint, nuint, void*> Function => &Reallocate;
+    public static delegate* unmanaged[Cdecl]<LuaHeapState*, void*, nuint, nuint, void*> Function => &Reallocate;
 
     /// <summary>The user data that Lua passes to <see cref="Function"/>.</summary>
-    public Heap* UserData => _heap;
+    public LuaHeapState* UserData => _heap;
 
     /// <summary>The bytes currently allocated by the Lua state.</summary>
     public long UsedBytes => _heap->UsedBytes;
@@ -64,7 +64,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
     // The runtime never recompiles an entry point for native code, so without optimization up front it would keep the slower precompiled code.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static void* Reallocate(Heap* heap, void* block, nuint oldSize, nuint newSize)
+    private static void* Reallocate(LuaHeapState* heap, void* block, nuint oldSize, nuint newSize)
     {
         // For a new block, Lua passes the object's type as the old size.
         nuint released = block is null ? 0 : oldSize;
@@ -96,7 +96,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
     }
 
     /// <summary>The allocator's state, in native memory so that Lua's calls need no managed object.</summary>
-    internal struct Heap
+    internal struct LuaHeapState
     {
         public long UsedBytes;
         public long LimitBytes;

@@ -84,7 +84,7 @@ public sealed class AggregateRequest : IQueryRequest
 
     private IEnumerable<WorkStep> Run(QueryScope scope, params Func<PipelineRun, IEnumerable<WorkStep>>[] phases)
     {
-        using var memory = new QueryMemory.Share(scope.Memory);
+        using var memory = new QueryMemory.QueryMemoryReservation(scope.Memory);
         var run = new PipelineRun(Pipeline, new QueryBudget(BytesMax, memory));
         foreach (WorkStep step in phases.SelectMany(phase => phase(run)))
         {

@@ -10,7 +10,7 @@ public sealed class QueryMemory
     public long Bytes { get; private set; }
 
     /// <summary>One query's share of the query memory. Disposing of the share releases its remaining bytes.</summary>
-    internal sealed class Share(QueryMemory all) : IDisposable
+    internal sealed class QueryMemoryReservation(QueryMemory all) : IDisposable
     {
         private long _bytes;
 

@@ -73,7 +73,7 @@ internal sealed class CallExpression(Function function, Expression[] arguments) 
 
     public override Value Evaluate(RowEvaluation evaluation)
     {
-        var few = default(FewValues);
+        var few = default(InlineArgumentBuffer);
         Span<Value> values = arguments.Length <= ArgumentsOnStack ? few[..arguments.Length] : new Value[arguments.Length];
         long bytes = RowEvaluation.OperationBytes;
         for (int i = 0; i < values.Length; i++)
@@ -86,7 +86,7 @@ internal sealed class CallExpression(Function function, Expression[] arguments) 
     }
 
     [InlineArray(ArgumentsOnStack)]
-    private struct FewValues
+    private struct InlineArgumentBuffer
     {
         private Value _first;
     }

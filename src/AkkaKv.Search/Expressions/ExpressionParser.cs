@@ -40,7 +40,7 @@ internal sealed class ExpressionParser
     private ExpressionParser(string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters) =>
         (_text, _columnOf, _parameters) = (text, columnOf, parameters);
 
-    private enum Level
+    private enum PrecedenceLevel
     {
         Or,
         And,
@@ -58,7 +58,7 @@ internal sealed class ExpressionParser
     {
         CheckLength(text.Length);
         var parser = new ExpressionParser(text, columnOf, parameters);
-        Expression expression = parser.Read(Level.Or);
+        Expression expression = parser.Read(PrecedenceLevel.Or);
         return parser._position == text.Length ? expression : throw parser.ErrorAt(parser._position);
     }
 
@@ -74,9 +74,9 @@ internal sealed class ExpressionParser
 
     private static bool IsInName(char c) => char.IsAsciiLetterOrDigit(c) || c == '_' || c > '\x7f';
 
-    private Expression Read(Level level)
+    private Expression Read(PrecedenceLevel level)
     {
-        if (level == Level.Operand)
+        if (level == PrecedenceLevel.Operand)
         {
             return ReadOperand();
         }
@@ -85,15 +85,15 @@ internal sealed class ExpressionParser
         List<(Operator, Expression)>? rest = null;
 
         // Comparisons do not chain: the second one is left over, and so is a syntax error.
-        while ((rest is null || level != Level.Comparison) && TryTakeOperator(level, out Operator sign))
+        while ((rest is null || level != PrecedenceLevel.Comparison) && TryTakeOperator(level, out Operator sign))
         {
-            (rest ??= []).Add((sign, level == Level.Power ? ReadNested(Level.Power) : Read(level + 1)));
+            (rest ??= []).Add((sign, level == PrecedenceLevel.Power ? ReadNested(PrecedenceLevel.Power) : Read(level + 1)));
         }
 
         return rest is null ? first : new OperatorChain(first, [.. rest]);
     }
 
-    private Expression ReadNested(Level level)
+    private Expression ReadNested(PrecedenceLevel level)
     {
         if (++_depth > DepthMax)
         {
@@ -111,13 +111,13 @@ internal sealed class ExpressionParser
         int start = _position;
         if (TryTake("("))
         {
-            Expression inner = ReadNested(Level.Or);
+            Expression inner = ReadNested(PrecedenceLevel.Or);
             return TryTake(")") ? inner : throw ErrorAt(_position);
         }
 
         if (TryTake("!"))
         {
-            return new Negation(ReadNested(Level.Comparison));
+            return new Negation(ReadNested(PrecedenceLevel.Comparison));
         }
 
         if (TryTake("@"))
@@ -203,13 +203,13 @@ internal sealed class ExpressionParser
         List<Expression> arguments = [];
         while (!TryTake(")"))
         {
-            arguments.Add(arguments.Count == 0 || TryTake(",") ? ReadNested(Level.Or) : throw ErrorAt(_position));
+            arguments.Add(arguments.Count == 0 || TryTake(",") ? ReadNested(PrecedenceLevel.Or) : throw ErrorAt(_position));
         }
 
         return FunctionTable.TryCall(name, [.. arguments], out string problem) ?? throw ErrorAt(start, problem);
     }
 
-    private bool TryTakeOperator(Level level, out Operator found)
+    private bool TryTakeOperator(PrecedenceLevel level, out Operator found)
     {
         SkipWhile(IsBlank);
         foreach ((string sign, Operator candidate) in Levels[(int)level])

@@ -10,7 +10,7 @@ internal static class FunctionTable
 {
     private const int FormatArgumentsMax = 255;
 
-    private static readonly Dictionary<string, Row> Rows = new(StringComparer.OrdinalIgnoreCase)
+    private static readonly Dictionary<string, ExpressionFunctionEntry> Rows = new(StringComparer.OrdinalIgnoreCase)
     {
         ["abs"] = OfNumber(Math.Abs),
         ["ceil"] = OfNumber(Math.Ceiling),
@@ -48,7 +48,7 @@ internal static class FunctionTable
     /// <summary>Builds a function call expression. Returns null and a <paramref name="problem"/> if the call is invalid.</summary>
     public static Expression? TryCall(string name, Expression[] arguments, out string problem)
     {
-        if (!Rows.TryGetValue(name, out Row? row))
+        if (!Rows.TryGetValue(name, out ExpressionFunctionEntry? row))
         {
             problem = name.Equals("matched_terms", StringComparison.OrdinalIgnoreCase)
                 ? "The function matched_terms is not supported"
@@ -67,13 +67,13 @@ internal static class FunctionTable
         return row.Create(arguments);
     }
 
-    private static Row Of(int argumentsMin, int argumentsMax, Function function) =>
+    private static ExpressionFunctionEntry Of(int argumentsMin, int argumentsMax, Function function) =>
         new(argumentsMin, argumentsMax, arguments => new CallExpression(function, arguments));
 
-    private static Row OfNumber(Func<double, double> compute) =>
+    private static ExpressionFunctionEntry OfNumber(Func<double, double> compute) =>
         Of(1, 1, (arguments, _) => Value.Of(arguments[0].TryGetNumber(out double number) ? compute(number) : double.NaN));
 
-    private static Row OfTime(Func<DateTime, long> compute) => Of(1, 1, (arguments, _) =>
+    private static ExpressionFunctionEntry OfTime(Func<DateTime, long> compute) => Of(1, 1, (arguments, _) =>
         UnixTime.TryRead(arguments[0], out DateTime time) && time >= DateTime.UnixEpoch ? Value.Of(compute(time)) : Value.Null);
 
     /// <summary>The distance between two points in meters, rounded to centimeters. Each point is one text "longitude,latitude" or two numbers.</summary>
@@ -103,5 +103,5 @@ internal static class FunctionTable
         return ReadPoint([text.Slice(0, separator), text.Slice(text.Length - latitudeLength, latitudeLength)]);
     }
 
-    private sealed record Row(int ArgumentsMin, int ArgumentsMax, Func<Expression[], Expression> Create);
+    private sealed record ExpressionFunctionEntry(int ArgumentsMin, int ArgumentsMax, Func<Expression[], Expression> Create);
 }

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Search.Indexes;
 
 /// <summary>The kinds of data that a record keeps for a field besides its terms, in stored order.</summary>
-internal enum FieldPart
+internal enum IndexedFieldDataKind
 {
     /// <summary>When the hash field expires.</summary>
     Expiry,
@@ -18,9 +18,9 @@ internal enum FieldPart
 }
 
 /// <summary>The end offset of one part's data, which starts at the end of the previous part.</summary>
-internal readonly record struct PartBoundary(int Key, int End)
+internal readonly record struct FieldDataEndOffset(int Key, int End)
 {
-    public static int KeyOf(int field, FieldPart part) => (field * 3) + (int)part;
+    public static int KeyOf(int field, IndexedFieldDataKind part) => (field * 3) + (int)part;
 }
 
 /// <summary>Summary figures of all terms in a record.</summary>
@@ -38,9 +38,9 @@ internal readonly record struct TermSummary(ulong Hash, int Length, int Frequenc
 /// </remarks>
 internal readonly unsafe struct DocumentRecord
 {
-    private readonly Head* _head;
+    private readonly DocumentRecordHeader* _head;
 
-    private DocumentRecord(Head* head) => _head = head;
+    private DocumentRecord(DocumentRecordHeader* head) => _head = head;
 
     public bool Exists => _head != null;
 
@@ -52,7 +52,7 @@ internal readonly unsafe struct DocumentRecord
 
     public ReadOnlySpan<ulong> Occurrences => Exists ? new(_head + 1, _head->OccurrenceCount) : default;
 
-    public ReadOnlySpan<PartBoundary> Parts => Exists ? new((ulong*)(_head + 1) + _head->OccurrenceCount, _head->PartCount) : default;
+    public ReadOnlySpan<FieldDataEndOffset> Parts => Exists ? new((ulong*)(_head + 1) + _head->OccurrenceCount, _head->PartCount) : default;
 
     public long Bytes => Exists ? NativeHeap.CostOf((byte*)_head, _head->SizeClass) : 0;
 
@@ -60,15 +60,15 @@ internal readonly unsafe struct DocumentRecord
 
     public static DocumentRecord Create(NativeHeap heap, DocumentValues values, ReadOnlySpan<ulong> occurrences, TermSummary summary)
     {
-        long size = sizeof(Head) + (((long)occurrences.Length + values.Parts.Length) * sizeof(ulong)) + values.Data.Length;
+        long size = sizeof(DocumentRecordHeader) + (((long)occurrences.Length + values.Parts.Length) * sizeof(ulong)) + values.Data.Length;
 
         // The heap aligns only blocks whose size is a multiple of 8.
-        var head = (Head*)heap.Allocate((size + 7) & ~7, out byte sizeClass);
-        *head = new Head(summary, values.Score, occurrences.Length, (ushort)values.Parts.Length, sizeClass, values.HasExpiringFields);
+        var head = (DocumentRecordHeader*)heap.Allocate((size + 7) & ~7, out byte sizeClass);
+        *head = new DocumentRecordHeader(summary, values.Score, occurrences.Length, (ushort)values.Parts.Length, sizeClass, values.HasExpiringFields);
         var next = (ulong*)(head + 1);
         occurrences.CopyTo(new Span<ulong>(next, occurrences.Length));
         next += occurrences.Length;
-        values.Parts.CopyTo(new Span<PartBoundary>(next, values.Parts.Length));
+        values.Parts.CopyTo(new Span<FieldDataEndOffset>(next, values.Parts.Length));
         values.Data.CopyTo(new Span<byte>(next + values.Parts.Length, values.Data.Length));
         return new DocumentRecord(head);
     }
@@ -84,10 +84,10 @@ internal readonly unsafe struct DocumentRecord
     /// <summary>Whether the record's score and per-field data equal those in <paramref name="values"/>.</summary>
     public bool HasPartsOf(DocumentValues values) => Score == values.Score && Parts.SequenceEqual(values.Parts) && Data.SequenceEqual(values.Data);
 
-    public bool TryGet(int field, FieldPart part, out ReadOnlySpan<byte> data)
+    public bool TryGet(int field, IndexedFieldDataKind part, out ReadOnlySpan<byte> data)
     {
-        ReadOnlySpan<PartBoundary> parts = Parts;
-        int key = PartBoundary.KeyOf(field, part);
+        ReadOnlySpan<FieldDataEndOffset> parts = Parts;
+        int key = FieldDataEndOffset.KeyOf(field, part);
         for (int low = 0, high = parts.Length; low < high;)
         {
             int middle = (low + high) >> 1;
@@ -105,14 +105,14 @@ internal readonly unsafe struct DocumentRecord
     }
 
     /// <summary>One kind of stored data for a field; empty if the record has none.</summary>
-    public ReadOnlySpan<byte> Get(int field, FieldPart part) => TryGet(field, part, out ReadOnlySpan<byte> data) ? data : default;
+    public ReadOnlySpan<byte> Get(int field, IndexedFieldDataKind part) => TryGet(field, part, out ReadOnlySpan<byte> data) ? data : default;
 
-    public ReadOnlySpan<double> NumbersOf(int field) => MemoryMarshal.Cast<byte, double>(Get(field, FieldPart.Numbers));
+    public ReadOnlySpan<double> NumbersOf(int field) => MemoryMarshal.Cast<byte, double>(Get(field, IndexedFieldDataKind.Numbers));
 
     public long ExpiryOf(int field) =>
-        HasExpiringFields && TryGet(field, FieldPart.Expiry, out ReadOnlySpan<byte> data) ? MemoryMarshal.Read<long>(data) : Database.NoExpiry;
+        HasExpiringFields && TryGet(field, IndexedFieldDataKind.Expiry, out ReadOnlySpan<byte> data) ? MemoryMarshal.Read<long>(data) : Database.NoExpiry;
 
     public bool HasExpired(int field, long nowMs) => ExpiryOf(field) is not Database.NoExpiry and long expireAtMs && nowMs > expireAtMs;
 
-    private readonly record struct Head(TermSummary Summary, float Score, int OccurrenceCount, ushort PartCount, byte SizeClass, bool HasExpiringFields);
+    private readonly record struct DocumentRecordHeader(TermSummary Summary, float Score, int OccurrenceCount, ushort PartCount, byte SizeClass, bool HasExpiringFields);
 }

@@ -19,17 +19,17 @@ public sealed unsafe class DocumentTable
 {
     private const int None = -1;
 
-    private readonly NameTable<Row> _rows;
+    private readonly NameTable<DocumentTableRow> _rows;
 
     // The running queries, oldest first.
-    private readonly LinkedList<Reader> _readers = [];
+    private readonly LinkedList<RunningQueryRegistration> _readers = [];
     private long _lastReader;
     private int _openBatch = None;
     private int _closedBatch = None;
     private long _lastReaderOfClosedBatch;
     private uint _lastVersion;
 
-    internal DocumentTable(NativeHeap heap, KeyHasher hasher) => _rows = new NameTable<Row>(heap, hasher);
+    internal DocumentTable(NativeHeap heap, KeyHasher hasher) => _rows = new NameTable<DocumentTableRow>(heap, hasher);
 
     /// <summary>The number of indexed documents.</summary>
     public int Count { get; private set; }
@@ -67,7 +67,7 @@ public sealed unsafe class DocumentTable
     public bool TryGetSortText(int document, FieldDefinition field, long nowMs, out ReadOnlySpan<byte> text)
     {
         DocumentRecord record = RecordOf(document);
-        return record.TryGet(field.Number, FieldPart.SortText, out text) && !record.HasExpired(field.Number, nowMs);
+        return record.TryGet(field.Number, IndexedFieldDataKind.SortText, out text) && !record.HasExpired(field.Number, nowMs);
     }
 
     /// <summary>The document id of a key, even if the document is retired; -1 if there is none.</summary>
@@ -85,7 +85,7 @@ public sealed unsafe class DocumentTable
             return default;
         }
 
-        ref Row row = ref _rows[document];
+        ref DocumentTableRow row = ref _rows[document];
         bool hasExpired = row.ExpireAtMs != Database.NoExpiry && scope.NowMs > row.ExpireAtMs;
         return hasExpired || scope.Slots?.Invoke(KeySlot.Of(_rows.NameOf(document))) == false ? default : row.Record;
     }
@@ -99,7 +99,7 @@ public sealed unsafe class DocumentTable
     /// <summary>Stores a document's new record. The caller frees the former record.</summary>
     internal void Set(int document, DocumentRecord record, long expireAtMs, bool hasExpiringFields)
     {
-        ref Row row = ref _rows[document];
+        ref DocumentTableRow row = ref _rows[document];
         Tally(row.Record, -1);
         Tally(record, 1);
         (row.Record, row.ExpireAtMs, row.HasExpiringFields, row.Version) = (record, expireAtMs, hasExpiringFields, ++_lastVersion);
@@ -109,10 +109,10 @@ public sealed unsafe class DocumentTable
     internal void Remove(int document)
     {
         Set(document, default, Database.NoExpiry, hasExpiringFields: false);
-        ref Row row = ref _rows[document];
-        if (row.Retirement != Retirement.None)
+        ref DocumentTableRow row = ref _rows[document];
+        if (row.Retirement != DocumentRetirementState.None)
         {
-            row.Retirement = Retirement.Repeated;
+            row.Retirement = DocumentRetirementState.Repeated;
         }
         else if (_readers.Count > 0)
         {
@@ -125,19 +125,19 @@ public sealed unsafe class DocumentTable
     }
 
     /// <summary>Registers a running query. Until <see cref="EndReading"/>, all document ids and keys are retained, and written documents are added to <paramref name="written"/>.</summary>
-    internal LinkedListNode<Reader> BeginReading(DocumentSet written) => _readers.AddLast(new Reader(++_lastReader, written));
+    internal LinkedListNode<RunningQueryRegistration> BeginReading(DocumentSet written) => _readers.AddLast(new RunningQueryRegistration(++_lastReader, written));
 
     /// <summary>Tells the running queries that a document is about to be written.</summary>
     internal void NoteWrite(int document)
     {
-        for (LinkedListNode<Reader>? reader = _readers.First; reader is not null; reader = reader.Next)
+        for (LinkedListNode<RunningQueryRegistration>? reader = _readers.First; reader is not null; reader = reader.Next)
         {
             reader.Value.Written.Add(document);
         }
     }
 
     /// <summary>Unregisters a running query. May be called twice, and after the index is freed.</summary>
-    internal void EndReading(LinkedListNode<Reader> reader)
+    internal void EndReading(LinkedListNode<RunningQueryRegistration> reader)
     {
         if (reader.List != null)
         {
@@ -161,13 +161,13 @@ public sealed unsafe class DocumentTable
         for (int count = 0; count < countMax && _closedBatch != None; count++)
         {
             int document = _closedBatch;
-            ref Row row = ref _rows[document];
+            ref DocumentTableRow row = ref _rows[document];
             _closedBatch = row.NextRetired;
             if (row.Record.Exists)
             {
-                row.Retirement = Retirement.None;
+                row.Retirement = DocumentRetirementState.None;
             }
-            else if (row.Retirement == Retirement.Repeated)
+            else if (row.Retirement == DocumentRetirementState.Repeated)
             {
                 Retire(document);
             }
@@ -184,8 +184,8 @@ public sealed unsafe class DocumentTable
 
     private void Retire(int document)
     {
-        ref Row row = ref _rows[document];
-        (row.Retirement, row.NextRetired, _openBatch) = (Retirement.Waiting, _openBatch, document);
+        ref DocumentTableRow row = ref _rows[document];
+        (row.Retirement, row.NextRetired, _openBatch) = (DocumentRetirementState.Waiting, _openBatch, document);
     }
 
     private void Tally(DocumentRecord record, int sign)
@@ -198,9 +198,9 @@ public sealed unsafe class DocumentTable
     }
 
     /// <summary>A running query.</summary>
-    internal readonly record struct Reader(long Number, DocumentSet Written);
+    internal readonly record struct RunningQueryRegistration(long Number, DocumentSet Written);
 
-    private enum Retirement : byte
+    private enum DocumentRetirementState : byte
     {
         None,
 
@@ -212,13 +212,13 @@ public sealed unsafe class DocumentTable
     }
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
-    private struct Row
+    private struct DocumentTableRow
     {
         public DocumentRecord Record;
         public long ExpireAtMs;
         public uint Version;
         public int NextRetired;
-        public Retirement Retirement;
+        public DocumentRetirementState Retirement;
         public bool HasExpiringFields;
     }
 }

@@ -11,7 +11,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
     private const int MissingLength = -1;
 
     // A field has an expiry, numbers and a sort text at most.
-    private readonly PartBoundary[] _parts = new PartBoundary[definition.Fields.Count * 3];
+    private readonly FieldDataEndOffset[] _parts = new FieldDataEndOffset[definition.Fields.Count * 3];
     private readonly int[] _vectorStarts = new int[definition.Fields.Count];
     private readonly ScratchBuffer _data = new();
     private readonly ScratchBuffer _texts = new();
@@ -22,7 +22,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
 
     public bool HasExpiringFields { get; private set; }
 
-    public ReadOnlySpan<PartBoundary> Parts => _parts.AsSpan(0, _partCount);
+    public ReadOnlySpan<FieldDataEndOffset> Parts => _parts.AsSpan(0, _partCount);
 
     public ReadOnlySpan<byte> Data => new(_data.Start, _data.Length);
 
@@ -32,10 +32,10 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
     /// <summary>Reads and consumes the first entry of <paramref name="texts"/>. Returns false if the entry only marks its field as possibly missing.</summary>
     public static bool TakeText(scoped ref ReadOnlySpan<byte> texts, out int field, out ReadOnlySpan<byte> text)
     {
-        TextHead head = MemoryMarshal.Read<TextHead>(texts);
+        TextValueHeader head = MemoryMarshal.Read<TextValueHeader>(texts);
         field = head.Field;
-        text = texts.Slice(sizeof(TextHead), Math.Max(head.Length, 0));
-        texts = texts[(sizeof(TextHead) + text.Length)..];
+        text = texts.Slice(sizeof(TextValueHeader), Math.Max(head.Length, 0));
+        texts = texts[(sizeof(TextValueHeader) + text.Length)..];
         return head.Length != MissingLength;
     }
 
@@ -52,13 +52,13 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
     {
         HasExpiringFields = true;
         _data.Append(MemoryMarshal.AsBytes([expireAtMs]));
-        EndPart(field, FieldPart.Expiry);
+        EndPart(field, IndexedFieldDataKind.Expiry);
     }
 
     public void AddNumber(FieldDefinition field, double number)
     {
         _data.Append(MemoryMarshal.AsBytes([number]));
-        EndPart(field, FieldPart.Numbers);
+        EndPart(field, IndexedFieldDataKind.Numbers);
     }
 
     /// <summary>Adds a field's sort text. Call it after adding the field's other values.</summary>
@@ -74,16 +74,16 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
             _data.Length += CaseFolding.ToLower(text, new Span<byte>(_data.Reserve(room), room));
         }
 
-        EndPart(field, FieldPart.SortText);
+        EndPart(field, IndexedFieldDataKind.SortText);
     }
 
     public void AddText(FieldDefinition field, ReadOnlySpan<byte> text)
     {
-        _texts.Append(MemoryMarshal.AsBytes([new TextHead(field.Number, text.Length)]));
+        _texts.Append(MemoryMarshal.AsBytes([new TextValueHeader(field.Number, text.Length)]));
         _texts.Append(text);
     }
 
-    public void AddMissing(FieldDefinition field) => _texts.Append(MemoryMarshal.AsBytes([new TextHead(field.Number, MissingLength)]));
+    public void AddMissing(FieldDefinition field) => _texts.Append(MemoryMarshal.AsBytes([new TextValueHeader(field.Number, MissingLength)]));
 
     /// <summary>Reserves the buffer that receives a field's vector.</summary>
     public Span<byte> AddVector(VectorField field)
@@ -97,12 +97,12 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
     public ReadOnlySpan<byte> VectorOf(VectorField field) =>
         _vectorStarts[field.Number] is > 0 and int start ? new(_vectors.Start + start - 1, field.VectorBytes) : default;
 
-    private void EndPart(FieldDefinition field, FieldPart part)
+    private void EndPart(FieldDefinition field, IndexedFieldDataKind part)
     {
-        int key = PartBoundary.KeyOf(field.Number, part);
+        int key = FieldDataEndOffset.KeyOf(field.Number, part);
         bool isNew = _partCount == 0 || _parts[_partCount - 1].Key != key;
-        _parts[isNew ? _partCount++ : _partCount - 1] = new PartBoundary(key, _data.Length);
+        _parts[isNew ? _partCount++ : _partCount - 1] = new FieldDataEndOffset(key, _data.Length);
     }
 
-    private readonly record struct TextHead(int Field, int Length);
+    private readonly record struct TextValueHeader(int Field, int Length);
 }

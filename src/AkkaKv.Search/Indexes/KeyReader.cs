@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>Reads the values of a schema's fields from a key. As in Redis, the first value that does not suit its field keeps the whole document out.</summary>
 internal abstract class KeyReader(IndexDefinition definition)
 {
-    public ValueChecker Checker { get; } = new(new DocumentValues(definition));
+    public FieldValueValidator Checker { get; } = new(new DocumentValues(definition));
 
     public abstract DataType KeyType { get; }
 

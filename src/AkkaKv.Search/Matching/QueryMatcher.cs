@@ -32,7 +32,7 @@ public sealed class QueryMatcher : IDisposable
     private readonly VectorQuery? _vector;
     private readonly string[] _distanceNames;
     private readonly DocumentSet _written = new();
-    private readonly LinkedListNode<DocumentTable.Reader> _reader;
+    private readonly LinkedListNode<DocumentTable.RunningQueryRegistration> _reader;
     private bool _hasStatistics;
 
     /// <summary>Prepares the matcher for one query on an index.</summary>
@@ -168,7 +168,7 @@ public sealed class QueryMatcher : IDisposable
         }
 
         // In Redis a KNN search without a filter has no term that could score.
-        double sum = _vector is not null && _query.Filter is AllNode ? 0 : _filter.Score();
+        double sum = _vector is not null && _query.Filter is MatchAllNode ? 0 : _filter.Score();
         return scoring.OfDocument(sum, scoring.UsesDistance ? _filter.WordDistance() : 1, _context.Record);
     }
 

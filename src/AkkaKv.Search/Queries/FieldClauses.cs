@@ -14,7 +14,7 @@ internal static class FieldClauses
         QueryToken name = reader.Take(TokenKind.Field);
         reader.Expect(')');
         return reader.FieldOf<FieldDefinition>(name, "") is { IndexesMissing: true } field
-            ? new MissingNode(field)
+            ? new MissingFieldNode(field)
             : throw QueryReader.Error("'ismissing' requires defining the field with 'INDEXMISSING'", name);
     }
 
@@ -46,7 +46,7 @@ internal static class FieldClauses
         while (reader.Accept('|'));
 
         reader.Expect('}');
-        return field is { IsNotIndexed: false } && patterns.Count > 0 ? new TagNode(field, patterns) : new NothingNode();
+        return field is { IsNotIndexed: false } && patterns.Count > 0 ? new TagNode(field, patterns) : new MatchNothingNode();
     }
 
     /// <summary>Reads an operator and a number after <c>@field</c>.</summary>
@@ -85,7 +85,7 @@ internal static class FieldClauses
         reader.Expect(']');
         GeoField? field = reader.FieldOf<GeoField>(name, "GEO");
         double radiusMeters = RadiusMeters(first.Value, second.Value, radius, reader.ValueOf(unit));
-        return field is { IsNotIndexed: false } ? new CircleNode(field, first.Value, second.Value, radiusMeters) : new NothingNode();
+        return field is { IsNotIndexed: false } ? new CircleNode(field, first.Value, second.Value, radiusMeters) : new MatchNothingNode();
     }
 
     /// <summary>Checks a circle, and converts its radius.</summary>
@@ -132,5 +132,5 @@ internal static class FieldClauses
     private static QueryNode Range(QueryReader reader, in QueryToken name, (double Value, bool IsExclusive) min, (double Value, bool IsExclusive) max) =>
         reader.FieldOf<NumericField>(name, "NUMERIC") is { IsNotIndexed: false } field
             ? new RangeNode(field, min.Value, min.IsExclusive, max.Value, max.IsExclusive)
-            : new NothingNode();
+            : new MatchNothingNode();
 }

@@ -10,10 +10,10 @@ public abstract record QueryNode
 }
 
 /// <summary>The query <c>*</c>, which matches every document.</summary>
-public sealed record AllNode : QueryNode;
+public sealed record MatchAllNode : QueryNode;
 
 /// <summary>A query node that matches no document, such as a query of only stop words.</summary>
-public sealed record NothingNode : QueryNode;
+public sealed record MatchNothingNode : QueryNode;
 
 /// <summary>A query node that matches if all its children match. A phrase has a slop of 0 and is in order.</summary>
 /// <param name="Children">The conditions that must all match.</param>
@@ -58,7 +58,7 @@ public sealed record CircleNode(GeoField Field, double Longitude, double Latitud
 public sealed record VectorRangeNode(VectorField Field, double Radius, byte[] Vector, string? DistanceName, double? Epsilon) : QueryNode;
 
 /// <summary>A query for documents that lack a field, written <c>ismissing(@field)</c>.</summary>
-public sealed record MissingNode(FieldDefinition Field) : QueryNode;
+public sealed record MissingFieldNode(FieldDefinition Field) : QueryNode;
 
 /// <summary>INKEYS: the document has one of these keys.</summary>
 public sealed record KeysNode(IReadOnlyList<byte[]> Keys) : QueryNode;

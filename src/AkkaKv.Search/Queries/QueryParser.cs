@@ -3,7 +3,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Queries;
 
 /// <summary>Parses the query of FT.SEARCH and FT.AGGREGATE.</summary>
-/// <remarks>The parser represents a query part of only stop words as a null node. Unlike a <see cref="NothingNode"/>, it is dropped from its parent.</remarks>
+/// <remarks>The parser represents a query part of only stop words as a null node. Unlike a <see cref="MatchNothingNode"/>, it is dropped from its parent.</remarks>
 public sealed class QueryParser
 {
     private readonly QueryReader _reader;
@@ -26,10 +26,10 @@ public sealed class QueryParser
 
     private Query ReadQuery()
     {
-        QueryNode? filter = AcceptStar() ? new AllNode() : _reader.Next.Kind == TokenKind.End ? null : ReadExpression(QueryPrecedence.Lowest, null);
+        QueryNode? filter = AcceptStar() ? new MatchAllNode() : _reader.Next.Kind == TokenKind.End ? null : ReadExpression(QueryPrecedence.Lowest, null);
         Query query = !_reader.IsDialect1 && _reader.IsAtArrow('[')
-            ? _vectors.ReadNearest(filter ?? new AllNode())
-            : new Query(filter ?? new NothingNode(), null);
+            ? _vectors.ReadNearest(filter ?? new MatchAllNode())
+            : new Query(filter ?? new MatchNothingNode(), null);
         if (_reader.Next.Kind == TokenKind.Arrow)
         {
             // Skip the arrow, so that the syntax error points at the token after it.

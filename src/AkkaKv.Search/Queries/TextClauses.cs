@@ -59,7 +59,7 @@ internal sealed class TextClauses
             _reader.Take();
             return TermPatterns.Of(token, WordOf(token, keepsEscapes: token.Pattern == PatternKind.Wildcard)) is { } pattern
                 ? Node(fields, pattern)
-                : new NothingNode();
+                : new MatchNothingNode();
         }
 
         if (token.Sign == '%')
@@ -129,7 +129,7 @@ internal sealed class TextClauses
     private QueryNode Phrase(List<QueryNode> words) =>
         words.Count > 1
             ? new AndNode(words, HasPositions ? 0 : null, IsInOrder: HasPositions) { IsPhrase = true }
-            : words.FirstOrDefault() ?? new NothingNode();
+            : words.FirstOrDefault() ?? new MatchNothingNode();
 
     private QueryNode ReadFuzzy(UInt128? fields)
     {
@@ -174,7 +174,7 @@ internal sealed class TextClauses
     private QueryNode Node(UInt128? fields, TermPattern pattern, byte[]? stem = null)
     {
         UInt128 mask = (fields ?? _searched) & _searched;
-        return mask == 0 ? new NothingNode() : new WordNode(mask, pattern, stem);
+        return mask == 0 ? new MatchNothingNode() : new WordNode(mask, pattern, stem);
     }
 
     private bool IsStopWord(ReadOnlySpan<byte> word) => _stopWords?.Contains(word) ?? false;

@@ -86,7 +86,7 @@ internal sealed class VectorClauses(QueryReader reader)
             {
                 filter = filter with { Weight = filter.Weight * QueryAttributes.WeightOf(option) };
             }
-            else if (ProblemOf(option, field, isHybrid: filter is not AllNode) is { } problem)
+            else if (ProblemOf(option, field, isHybrid: filter is not MatchAllNode) is { } problem)
             {
                 throw BadOption(problem);
             }

@@ -37,7 +37,7 @@ public static class IndexInfoReply
     /// <param name="builtShare">How much of the index is built, from 0 to 1.</param>
     /// <param name="usage">The index's query and cursor counts.</param>
     public static void Write(ReplyWriter reply, IndexDefinition index, IndexStatistics figures, double builtShare, IndexUsage usage = default) =>
-        WriteValue(reply, new Map(
+        WriteValue(reply, new IndexInfoMap(
         [
             ("index_name", index.Name),
             ("index_options", SchemaNames.FlagsOf(index)),
@@ -50,19 +50,19 @@ public static class IndexInfoReply
             ("percent_indexed", builtShare),
             ("number_of_uses", usage.Queries),
             ("cleaning", 0),
-            ("gc_stats", new Map([.. CollectorFigures.Select(name => (name, (object?)0.0))])),
-            ("cursor_stats", new Map(
+            ("gc_stats", new IndexInfoMap([.. CollectorFigures.Select(name => (name, (object?)0.0))])),
+            ("cursor_stats", new IndexInfoMap(
             [
                 ("global_idle", usage.ServerCursors), ("global_total", usage.ServerCursors),
                 ("index_capacity", usage.CursorsMax), ("index_total", usage.Cursors),
             ])),
             ("stopwords_list", index.StopWords),
-            ("Index Errors", new Map([.. Errors(new(figures.Failures, figures.LastError, figures.LastErrorKey)), ("background indexing status", "OK")])),
+            ("Index Errors", new IndexInfoMap([.. Errors(new(figures.Failures, figures.LastError, figures.LastErrorKey)), ("background indexing status", "OK")])),
             ("field statistics", index.Fields.Select(field => Statistics(field, figures)).ToArray()),
         ]));
 
     // Redis names the default language only if it is not English, and Redis OM takes an index that names it for outdated.
-    private static Map Describe(IndexDefinition index) => new(
+    private static IndexInfoMap Describe(IndexDefinition index) => new(
     [
         ("key_type", SchemaNames.Of(index.On)),
         ("prefixes", index.Prefixes),
@@ -72,7 +72,7 @@ public static class IndexInfoReply
         ("indexes_all", "false"),
     ]);
 
-    private static Map Describe(FieldDefinition field) =>
+    private static IndexInfoMap Describe(FieldDefinition field) =>
         new([("identifier", field.Identifier), ("attribute", field.Name), ("type", SchemaNames.TypeOf(field)), .. OptionsOf(field)],
             SchemaNames.FlagsOf(field));
 
@@ -120,8 +120,8 @@ public static class IndexInfoReply
 
     private static double Average(long sum, long count) => count == 0 ? 0 : (double)sum / count;
 
-    private static Map Statistics(FieldDefinition field, IndexStatistics figures) => new(
-        [("identifier", field.Identifier), ("attribute", field.Name), ("Index Errors", new Map(Errors(figures.Fields.ElementAtOrDefault(field.Number))))]);
+    private static IndexInfoMap Statistics(FieldDefinition field, IndexStatistics figures) => new(
+        [("identifier", field.Identifier), ("attribute", field.Name), ("Index Errors", new IndexInfoMap(Errors(figures.Fields.ElementAtOrDefault(field.Number))))]);
 
     private static (string, object?)[] Errors(FieldFailures failures) =>
         [("indexing failures", failures.Count), ("last indexing error", failures.LastError ?? "N/A"),
@@ -146,7 +146,7 @@ public static class IndexInfoReply
             case double number:
                 reply.Double(number);
                 break;
-            case Map map:
+            case IndexInfoMap map:
                 WriteMap(reply, map);
                 break;
             default:
@@ -158,7 +158,7 @@ public static class IndexInfoReply
     }
 
     // RESP3 has a field's flags as one more entry; in RESP2 they follow the entries as single words.
-    private static void WriteMap(ReplyWriter reply, Map map)
+    private static void WriteMap(ReplyWriter reply, IndexInfoMap map)
     {
         bool isResp2 = reply.RespVersion == 2;
         (string Name, object? Value)[] entries = [.. map.Entries, ("flags", isResp2 ? null : map.Flags)];
@@ -185,5 +185,5 @@ public static class IndexInfoReply
     }
 
     // A map in FT.INFO's reply. An entry whose value is null is left out.
-    private sealed record Map((string Name, object? Value)[] Entries, string[]? Flags = null);
+    private sealed record IndexInfoMap((string Name, object? Value)[] Entries, string[]? Flags = null);
 }

@@ -8,7 +8,7 @@ namespace AkkaKv.Search.Searching;
 internal readonly record struct SearchCandidate(ResultRow Row, Match Match, uint Version);
 
 /// <summary>Keeps the best <paramref name="capacity"/> matches in result order, in a heap with the worst on top.</summary>
-internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.Share memory)
+internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.QueryMemoryReservation memory)
 {
     // The memory of a row and its heap entry, excluding the key and the sort text.
     private const int RowOverheadBytes = 200;

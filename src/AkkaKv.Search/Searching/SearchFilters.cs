@@ -101,9 +101,9 @@ internal sealed class SearchFilters(IndexDefinition definition)
         return NumberText.TryParse(text.IsEmpty ? "0"u8 : text, out value);
     }
 
-    private NothingNode Mistake(string error)
+    private MatchNothingNode Mistake(string error)
     {
         _errorOfDialect2 ??= error;
-        return new NothingNode();
+        return new MatchNothingNode();
     }
 }

@@ -51,7 +51,7 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
         }
 
         // A KNN search without a filter has no relevance score to sort by.
-        bool isByScore = _sortName is null && query is not { Filter: AllNode, Nearest: not null };
+        bool isByScore = _sortName is null && query is not { Filter: MatchAllNode, Nearest: not null };
         return new SearchPlan
         {
             Definition = definition,

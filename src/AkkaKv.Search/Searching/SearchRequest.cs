@@ -35,15 +35,15 @@ public sealed class SearchRequest : IQueryRequest
 
     /// <inheritdoc/>
     public IEnumerable<WorkStep> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part) =>
-        Search(index, scope, 0, _plan.RowsOfPart, page => SearchShardParts.Write(part, page.Total, page.Rows));
+        Search(index, scope, 0, _plan.RowsOfPart, page => SearchPartialResults.Write(part, page.Total, page.Rows));
 
     /// <inheritdoc/>
-    public IEnumerable<WorkStep> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope) => SearchShardParts.Merge(parts, _plan, scope);
+    public IEnumerable<WorkStep> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope) => SearchPartialResults.Merge(parts, _plan, scope);
 
-    private IEnumerable<WorkStep> Search(SearchIndex index, QueryScope scope, int offset, int count, Func<PageSearch, IEnumerable<WorkStep>> write)
+    private IEnumerable<WorkStep> Search(SearchIndex index, QueryScope scope, int offset, int count, Func<ResultPageSearch, IEnumerable<WorkStep>> write)
     {
-        using var memory = new QueryMemory.Share(scope.Memory);
-        var page = new PageSearch(_plan, index, scope, memory);
+        using var memory = new QueryMemory.QueryMemoryReservation(scope.Memory);
+        var page = new ResultPageSearch(_plan, index, scope, memory);
         foreach (WorkStep step in page.Run(offset, count))
         {
             yield return step;

@@ -14,9 +14,9 @@ internal sealed unsafe class GraphMaintenance
 
     private readonly GraphRoot* _graph;
     private readonly GraphEditor _editor;
-    private readonly VectorCopies _copies;
+    private readonly DuplicateVectorGroups _copies;
     private readonly int _ef;
-    private readonly GraphWalk _walk = new();
+    private readonly IncrementalGraphSearch _walk = new();
     private readonly int[] _orphans = new int[GraphRoot.LinksMax];
     private readonly long[] _candidates;
 
@@ -32,7 +32,7 @@ internal sealed unsafe class GraphMaintenance
     private int _candidateCount;
     private int _triedCount;
 
-    public GraphMaintenance(GraphRoot* graph, GraphEditor editor, VectorCopies copies, int ef)
+    public GraphMaintenance(GraphRoot* graph, GraphEditor editor, DuplicateVectorGroups copies, int ef)
     {
         _graph = graph;
         _editor = editor;
@@ -144,7 +144,7 @@ internal sealed unsafe class GraphMaintenance
     {
         var distance = _graph->Distance(Node, Node);
         var count = 0;
-        for (var index = 0; index < _candidateCount && count < VectorCopies.LinkedMax; index++)
+        for (var index = 0; index < _candidateCount && count < DuplicateVectorGroups.LinkedMax; index++)
         {
             if (GraphCandidate.DistanceOf(_candidates[index]) == distance && _graph->VectorOf(_graph->Nodes[GraphCandidate.IdOf(_candidates[index])])
                 .SequenceEqual(_graph->VectorOf(Node)))
@@ -153,7 +153,7 @@ internal sealed unsafe class GraphMaintenance
             }
         }
 
-        if (count == VectorCopies.LinkedMax)
+        if (count == DuplicateVectorGroups.LinkedMax)
         {
             _copies.Open(_graph->VectorOf(Node));
         }
@@ -183,7 +183,7 @@ internal sealed unsafe class GraphMaintenance
     /// <summary>Continues the search for a graph node's link candidates. Returns true when the search is complete.</summary>
     private bool Search()
     {
-        if (!_walk.Advance(_graph, _subject, default(Ids), ref _budget))
+        if (!_walk.Advance(_graph, _subject, default(NodeIdLabels), ref _budget))
         {
             return false;
         }
@@ -232,7 +232,7 @@ internal sealed unsafe class GraphMaintenance
         Node = null;
     }
 
-    private readonly struct Ids : INodeLabels
+    private readonly struct NodeIdLabels : INodeLabels
     {
         public int LabelOf(GraphRoot* graph, GraphNode* node, float distance) => node->Id;
     }

@@ -9,7 +9,7 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
     private const int PageBits = 8;
     private const int PageSlots = 1 << PageBits;
 
-    private Page* _pages;
+    private NodeTablePage* _pages;
     private int _pageCount;
     private byte _pagesSizeClass;
 
@@ -80,9 +80,9 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
 
     private void Grow(int pageCount)
     {
-        var pages = (Page*)heap.Allocate((long)pageCount * sizeof(Page), out var sizeClass);
-        new Span<Page>(_pages, _pageCount).CopyTo(new Span<Page>(pages, pageCount));
-        new Span<Page>(pages + _pageCount, pageCount - _pageCount).Clear();
+        var pages = (NodeTablePage*)heap.Allocate((long)pageCount * sizeof(NodeTablePage), out var sizeClass);
+        new Span<NodeTablePage>(_pages, _pageCount).CopyTo(new Span<NodeTablePage>(pages, pageCount));
+        new Span<NodeTablePage>(pages + _pageCount, pageCount - _pageCount).Clear();
         if (_pages != null)
         {
             heap.Free((byte*)_pages, _pagesSizeClass);
@@ -92,7 +92,7 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
         (_pageCount, _pagesSizeClass) = (pageCount, sizeClass);
     }
 
-    private struct Page
+    private struct NodeTablePage
     {
         public GraphNode** Slots;
         public int Count;

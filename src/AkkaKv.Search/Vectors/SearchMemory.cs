@@ -9,7 +9,7 @@ internal sealed class SearchMemory : IDisposable
 
     private SearchMemory(VectorIndex index) => _index = index;
 
-    public GraphWalk Walk => field ??= new GraphWalk();
+    public IncrementalGraphSearch Walk => field ??= new IncrementalGraphSearch();
 
     /// <summary>The documents that the vector search has already processed.</summary>
     public IdSet Seen { get; } = new();

@@ -21,12 +21,12 @@ internal static class VectorBytes
 
     public static VectorFormat FormatOf(VectorField field) => new(field.Dimensions, Quantization.None, (field.Type, field.Metric) switch
     {
-        (VectorType.Float16, VectorMetric.L2) => FloatKernel.Squares16,
-        (VectorType.Float32, VectorMetric.L2) => FloatKernel.Squares32,
-        (VectorType.Float64, VectorMetric.L2) => FloatKernel.Squares64,
-        (VectorType.Float16, _) => FloatKernel.Product16,
-        (VectorType.Float32, _) => FloatKernel.Product32,
-        _ => FloatKernel.Product64,
+        (VectorType.Float16, VectorMetric.L2) => FloatDistanceKind.Squares16,
+        (VectorType.Float32, VectorMetric.L2) => FloatDistanceKind.Squares32,
+        (VectorType.Float64, VectorMetric.L2) => FloatDistanceKind.Squares64,
+        (VectorType.Float16, _) => FloatDistanceKind.Product16,
+        (VectorType.Float32, _) => FloatDistanceKind.Product32,
+        _ => FloatDistanceKind.Product64,
     });
 
     /// <summary>Writes a vector as it is stored and compared: normalized, if the metric is the cosine.</summary>

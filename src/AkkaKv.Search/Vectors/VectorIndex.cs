@@ -30,12 +30,12 @@ internal sealed unsafe class VectorIndex
         _heap = heap;
         _byDocument = new NodeTable(heap);
         _backlog = new NodeTable(heap);
-        Copies = new VectorCopies(heap);
+        Copies = new DuplicateVectorGroups(heap);
         Graph = (GraphRoot*)heap.Allocate(sizeof(GraphRoot), out _);
 
         // M is at least 4, because with fewer links a graph becomes disconnected.
         *Graph = new GraphRoot { Format = VectorBytes.FormatOf(field), M = HasGraph ? Math.Max(field.M, 4) : 0 };
-        ComparisonsPerStep = GraphWalk.ComparisonsPerStep(Graph->Format);
+        ComparisonsPerStep = IncrementalGraphSearch.ComparisonsPerStep(Graph->Format);
     }
 
     public VectorField Field { get; }
@@ -60,7 +60,7 @@ internal sealed unsafe class VectorIndex
     public GraphRoot* Graph { get; }
 
     /// <summary>The groups of duplicate vectors. Vectors move from the backlog to these groups instead of the graph, so a search reads the backlog first.</summary>
-    public VectorCopies Copies { get; }
+    public DuplicateVectorGroups Copies { get; }
 
     /// <summary>The working memory of the last search, for the next one.</summary>
     public SearchMemory? SpareMemory { get; set; }

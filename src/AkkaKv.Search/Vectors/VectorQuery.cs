@@ -73,7 +73,7 @@ internal sealed unsafe class VectorQuery
     /// Walks through the graph. Afterwards the walk has <paramref name="ef"/> nodes, or else all documents must be compared: the graph did not lead to enough
     /// of them, or the walk has given up because few nodes pass its filter or many are in its range.
     /// </summary>
-    public IEnumerable<WorkStep> Walk(GraphWalk walk, int ef, float radius, INodeLabels labels)
+    public IEnumerable<WorkStep> Walk(IncrementalGraphSearch walk, int ef, float radius, INodeLabels labels)
     {
         const long comparisonsPerKeptNodeMax = 32;
         for (Begin(walk, ef, radius); !Advance(walk, labels);)
@@ -88,9 +88,9 @@ internal sealed unsafe class VectorQuery
         }
     }
 
-    private void Begin(GraphWalk walk, int ef, float radius) => walk.Begin(Index.Graph->Entry, layer: 0, ef, radius);
+    private void Begin(IncrementalGraphSearch walk, int ef, float radius) => walk.Begin(Index.Graph->Entry, layer: 0, ef, radius);
 
-    private bool Advance(GraphWalk walk, INodeLabels labels)
+    private bool Advance(IncrementalGraphSearch walk, INodeLabels labels)
     {
         var budget = Index.ComparisonsPerStep;
         fixed (byte* query = _node)

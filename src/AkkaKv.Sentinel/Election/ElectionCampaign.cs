@@ -1,7 +1,7 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>The candidate's side of an election (state wait_start): ask for votes, count them, win or lose as soon as that is certain.</summary>
-internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, FailoverMachine failover, ElectionSchedule schedule)
+internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule)
 {
     private readonly Dictionary<string, bool> _answers = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _votesForOthers = new(StringComparer.Ordinal);
@@ -15,7 +15,7 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
         _answers.Clear();
         _votesForOthers.Clear();
         // The candidacy notice is sent before this sentinel's own vote, which waits for the disk: meanwhile another sentinel could become a candidate too.
-        monitor.Outbox.Add(new TellPeers(new CandidacyNotice(monitor.Settings.Name, monitor.Identity.Id)));
+        monitor.Outbox.Add(new BroadcastToSentinels(new CandidacyNotice(monitor.Settings.Name, monitor.Identity.Id)));
         var epoch = votes.OpenEpoch();
         Ask(epoch);
         return epoch;
@@ -88,7 +88,7 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
     private void Ask(long epoch)
     {
         _askedAt = monitor.Now;
-        monitor.Outbox.Add(new TellPeers(new VoteRequest(monitor.Settings.Name, monitor.Identity.Id, epoch, monitor.ConfigEpoch)
+        monitor.Outbox.Add(new BroadcastToSentinels(new VoteRequest(monitor.Settings.Name, monitor.Identity.Id, epoch, monitor.ConfigEpoch)
         {
             SparesLease = failover.IsManual || monitor.Master.FollowedAddress is not null || IsMasterWaitingForAnother,
         }));

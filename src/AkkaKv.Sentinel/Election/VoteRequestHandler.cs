@@ -1,7 +1,7 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>Answers vote requests, which arrive as messages or as SENTINEL IS-MASTER-DOWN-BY-ADDR.</summary>
-internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes, FailoverMachine failover, ElectionSchedule schedule, LeaseGrantor leases)
+internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, LeaseGrantor leases)
 {
     private (VoteRequest Request, long Until)? _postponed;
 
@@ -34,7 +34,7 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
             return;
         }
 
-        monitor.Outbox.Add(new TellPeer(
+        monitor.Outbox.Add(new SendToPeerSentinel(
             request.SenderId,
             new VoteReply(monitor.Settings.Name, monitor.Identity.Id, request.Epoch, monitor.Leader, monitor.LeaderEpoch)));
     }

@@ -6,7 +6,7 @@ namespace AkkaKv.Sentinel;
 /// State reconf_slaves: points the other replicas at the new master, not more than parallel-syncs of them at a time, until all that are
 /// alive follow it or failover-timeout is over.
 /// </summary>
-internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachine failover)
+internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverStateMachine failover)
 {
     public void Advance()
     {
@@ -43,7 +43,7 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
         var next = failover.StateSince + monitor.Settings.FailoverTimeoutMs + 1;
         foreach (var replica in monitor.Replicas)
         {
-            if (replica.Reconfiguration == Reconfiguration.Sent)
+            if (replica.Reconfiguration == ReplicaReconfigurationState.Sent)
             {
                 next = Math.Min(next, replica.ReconfigurationSentAt + monitor.Timings.ReplicaReconfigurationTimeoutMs + 1);
             }
@@ -55,19 +55,19 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
     private bool IsNewMaster(WatchedReplica replica) => replica.IsPromoted || (failover.Promoted is { } promoted && replica.IsSameProcess(promoted));
 
     private bool IsAwaited(WatchedReplica replica) =>
-        !IsNewMaster(replica) && !replica.IsDown && replica.Reconfiguration != Reconfiguration.Done;
+        !IsNewMaster(replica) && !replica.IsDown && replica.Reconfiguration != ReplicaReconfigurationState.Done;
 
     private void ReleaseLateOnes()
     {
         foreach (var replica in monitor.Replicas)
         {
-            if (replica.Reconfiguration != Reconfiguration.Sent
+            if (replica.Reconfiguration != ReplicaReconfigurationState.Sent
                 || monitor.Now - replica.ReconfigurationSentAt <= monitor.Timings.ReplicaReconfigurationTimeoutMs)
             {
                 continue;
             }
             monitor.Event(EventLevel.Notice, "-slave-reconf-sent-timeout", replica.Details);
-            replica.Reconfiguration = Reconfiguration.Done;
+            replica.Reconfiguration = ReplicaReconfigurationState.Done;
         }
     }
 
@@ -80,14 +80,14 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
                 continue;
             }
 
-            if (replica.Reconfiguration == Reconfiguration.Sent)
+            if (replica.Reconfiguration == ReplicaReconfigurationState.Sent)
             {
-                replica.Reconfiguration = Reconfiguration.InProgress;
+                replica.Reconfiguration = ReplicaReconfigurationState.InProgress;
                 monitor.Event(EventLevel.Notice, "+slave-reconf-inprog", replica.Details);
             }
-            if (replica.Reconfiguration == Reconfiguration.InProgress && replica.MasterLinkUp)
+            if (replica.Reconfiguration == ReplicaReconfigurationState.InProgress && replica.MasterLinkUp)
             {
-                replica.Reconfiguration = Reconfiguration.Done;
+                replica.Reconfiguration = ReplicaReconfigurationState.Done;
                 failover.Clock.LastReconfiguredAt = monitor.Now;
                 monitor.Event(EventLevel.Notice, "+slave-reconf-done", replica.Details);
             }
@@ -96,7 +96,7 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
 
     private void Order(HostPort newMaster)
     {
-        var underWay = monitor.Replicas.Count(replica => replica.Reconfiguration is Reconfiguration.Sent or Reconfiguration.InProgress);
+        var underWay = monitor.Replicas.Count(replica => replica.Reconfiguration is ReplicaReconfigurationState.Sent or ReplicaReconfigurationState.InProgress);
         foreach (var replica in monitor.Replicas)
         {
             if (underWay >= monitor.Settings.ParallelSyncs)
@@ -104,7 +104,7 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
                 return;
             }
 
-            if (IsNewMaster(replica) || replica.Reconfiguration != Reconfiguration.None || !replica.Link.IsUp || replica.IsDown)
+            if (IsNewMaster(replica) || replica.Reconfiguration != ReplicaReconfigurationState.None || !replica.Link.IsUp || replica.IsDown)
             {
                 continue;
             }
@@ -119,7 +119,7 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
     {
         foreach (var replica in monitor.Replicas)
         {
-            if (!IsNewMaster(replica) && replica.Reconfiguration == Reconfiguration.None && replica.Link.IsUp)
+            if (!IsNewMaster(replica) && replica.Reconfiguration == ReplicaReconfigurationState.None && replica.Link.IsUp)
             {
                 Order(replica, newMaster, "+slave-reconf-sent-be");
             }
@@ -129,7 +129,7 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
     private void Order(WatchedReplica replica, HostPort newMaster, string eventName)
     {
         RoleChangeCommands.Follow(replica.Link, newMaster);
-        replica.Reconfiguration = Reconfiguration.Sent;
+        replica.Reconfiguration = ReplicaReconfigurationState.Sent;
         replica.ReconfigurationSentAt = monitor.Now;
         monitor.Event(EventLevel.Notice, eventName, replica.Details);
     }

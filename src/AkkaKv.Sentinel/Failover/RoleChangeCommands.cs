@@ -18,7 +18,7 @@ internal static class RoleChangeCommands
 
     /// <summary>Sends FAILOVER, so that the master waits until the replica has caught up and hands over its role. After a timeout the master keeps its role.</summary>
     public static void HandOver(InstanceLink master, HostPort replica, long pauseMaxMs) => master.Send(
-        CommandTag.Handover,
+        SentCommandPurpose.Handover,
         "FAILOVER",
         "TO",
         replica.Host,
@@ -29,23 +29,23 @@ internal static class RoleChangeCommands
     /// <summary>Disconnects clients so that they look up the master again. A master that handed over its role itself still has them.</summary>
     public static void DisconnectClients(InstanceLink link)
     {
-        link.Send(CommandTag.Discard, "CLIENT", "KILL", "TYPE", "normal");
-        link.Send(CommandTag.Discard, "CLIENT", "KILL", "TYPE", "pubsub");
+        link.Send(SentCommandPurpose.Discard, "CLIENT", "KILL", "TYPE", "normal");
+        link.Send(SentCommandPurpose.Discard, "CLIENT", "KILL", "TYPE", "pubsub");
     }
 
     // Sends the transaction that changes an instance's role. It uses SLAVEOF, because servers older than Redis 5 do not know REPLICAOF.
     private static void Send(InstanceLink link, string host, string port, bool disconnects)
     {
-        link.Send(CommandTag.Discard, "MULTI");
-        link.Send(CommandTag.Discard, "SLAVEOF", host, port);
+        link.Send(SentCommandPurpose.Discard, "MULTI");
+        link.Send(SentCommandPurpose.Discard, "SLAVEOF", host, port);
         // CONFIG REWRITE fails inside the transaction on an instance without a configuration file, which is expected and harmless.
-        link.Send(CommandTag.Discard, "CONFIG", "REWRITE");
+        link.Send(SentCommandPurpose.Discard, "CONFIG", "REWRITE");
         if (disconnects)
         {
             DisconnectClients(link);
         }
 
-        link.Send(CommandTag.RoleChange, "EXEC");
+        link.Send(SentCommandPurpose.RoleChange, "EXEC");
         link.RequestInfo();
     }
 }

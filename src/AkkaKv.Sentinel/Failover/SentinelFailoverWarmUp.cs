@@ -81,10 +81,10 @@ public sealed class SentinelFailoverWarmUp
         var peer = _monitors[1 - _monitors.IndexOf(monitor)];
         switch (effect)
         {
-            case TellPeer tell:
+            case SendToPeerSentinel tell:
                 Tell(peer, new PeerMessageArrived(tell.Message));
                 break;
-            case TellPeers tell:
+            case BroadcastToSentinels tell:
                 Tell(peer, new PeerMessageArrived(tell.Message));
                 break;
             case OpenLink open:
@@ -110,7 +110,7 @@ public sealed class SentinelFailoverWarmUp
             _masterPort = port;
         }
 
-        return send.Tag != CommandTag.Info
+        return send.Tag != SentCommandPurpose.Info
             ? new ReplyArrived(send.Link, send.Tag, ReplyKind.Status, "PONG")
             : new ReplyArrived(send.Link, send.Tag, ReplyKind.Text, $"""
             run_id:{port}

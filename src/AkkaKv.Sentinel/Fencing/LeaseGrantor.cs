@@ -16,7 +16,7 @@ internal sealed class LeaseGrantor
 {
     private readonly MonitorState _monitor;
     private readonly VoterState _votes;
-    private readonly FailoverMachine _failover;
+    private readonly FailoverStateMachine _failover;
     private readonly ElectionSchedule _schedule;
     private readonly ProcessExitDetector _witness;
     private readonly List<(LeaseRequest Request, long ArrivedAt)> _waiting = [];
@@ -28,7 +28,7 @@ internal sealed class LeaseGrantor
     private string _lastHolder = "";
     private (bool IsDead, long Until)? _replacement;
 
-    public LeaseGrantor(MonitorState monitor, VoterState votes, FailoverMachine failover, ElectionSchedule schedule, MasterState? restored)
+    public LeaseGrantor(MonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, MasterState? restored)
     {
         (_monitor, _votes, _failover, _schedule) = (monitor, votes, failover, schedule);
         _witness = new ProcessExitDetector(monitor);

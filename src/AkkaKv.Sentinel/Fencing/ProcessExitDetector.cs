@@ -4,7 +4,7 @@ namespace AkkaKv.Sentinel;
 
 /// <summary>Proves that a lease holder's process has exited, so that sentinels need not wait for the lease to expire.</summary>
 /// <remarks>
-/// A master names its beacon (<see cref="IBeacons"/>) in each request. A sentinel that has found it present runs on the same kernel; if it is later absent, the
+/// A master names its beacon (<see cref="IProcessLivenessBeacons"/>) in each request. A sentinel that has found it present runs on the same kernel; if it is later absent, the
 /// process has no thread left that could answer a client. Absence alone proves nothing, because every beacon of another machine is absent. A run id belongs to
 /// one process, so the proof stays valid however late it arrives, and one witness is enough for all sentinels.
 /// </remarks>
@@ -33,7 +33,7 @@ internal sealed class ProcessExitDetector(MonitorState monitor)
         }
 
         _watched = holder;
-        _wasPresent = Probe(holder) == BeaconState.Present;
+        _wasPresent = Probe(holder) == ProcessLiveness.Present;
     }
 
     /// <summary>Whether this sentinel or a peer has seen the end of the watched process.</summary>
@@ -44,7 +44,7 @@ internal sealed class ProcessExitDetector(MonitorState monitor)
             return false;
         }
 
-        if (!IsReported(holder.RunId) && !(IsWorthProbing && Probe(holder) == BeaconState.Absent))
+        if (!IsReported(holder.RunId) && !(IsWorthProbing && Probe(holder) == ProcessLiveness.Absent))
         {
             return false;
         }
@@ -66,6 +66,6 @@ internal sealed class ProcessExitDetector(MonitorState monitor)
         return false;
     }
 
-    private BeaconState Probe(LeaseRequest request) =>
-        request.Beacon.Length > 0 && monitor.Beacons is { } beacons ? beacons.Probe(request.Beacon) : BeaconState.Unknown;
+    private ProcessLiveness Probe(LeaseRequest request) =>
+        request.Beacon.Length > 0 && monitor.Beacons is { } beacons ? beacons.Probe(request.Beacon) : ProcessLiveness.Unknown;
 }

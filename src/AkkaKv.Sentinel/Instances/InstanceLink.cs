@@ -152,7 +152,7 @@ internal sealed class InstanceLink
         _wasUp = true;
         foreach (var login in _monitor.Settings.Credentials.ToCommands())
         {
-            Send(CommandTag.Introduction, login);
+            Send(SentCommandPurpose.Introduction, login);
         }
 
         Introduce();
@@ -212,7 +212,7 @@ internal sealed class InstanceLink
     {
         LastPingSentAt = _monitor.Now;
         PingPendingSince ??= _monitor.Now;
-        Send(CommandTag.Ping, "PING");
+        Send(SentCommandPurpose.Ping, "PING");
     }
 
     public void RequestInfo()
@@ -220,7 +220,7 @@ internal sealed class InstanceLink
         InfoRequestedAt = _monitor.Now;
         _infoWantedAt = long.MaxValue;
         _infoAsked.Enqueue(_monitor.Now);
-        Send(CommandTag.Info, "INFO");
+        Send(SentCommandPurpose.Info, "INFO");
     }
 
     /// <summary>Sends INFO to the instance unless a reply is already on its way.</summary>
@@ -235,9 +235,9 @@ internal sealed class InstanceLink
     /// <summary>Schedules an INFO request for the given time, unless INFO is requested earlier.</summary>
     public void RequestInfoBy(long time) => _infoWantedAt = Math.Min(_infoWantedAt, time);
 
-    public void Send(CommandTag tag, params string[] arguments)
+    public void Send(SentCommandPurpose tag, params string[] arguments)
     {
-        if (_isForeign && tag is not (CommandTag.Introduction or CommandTag.Ping or CommandTag.Info))
+        if (_isForeign && tag is not (SentCommandPurpose.Introduction or SentCommandPurpose.Ping or SentCommandPurpose.Info))
         {
             return;
         }
@@ -251,12 +251,12 @@ internal sealed class InstanceLink
     public void Answered(ReplyArrived reply)
     {
         PendingCommands = Math.Max(0, PendingCommands - 1);
-        if (reply.Tag == CommandTag.Info && _infoAsked.TryDequeue(out var asked))
+        if (reply.Tag == SentCommandPurpose.Info && _infoAsked.TryDequeue(out var asked))
         {
             InfoAnswerAskedAt = asked;
         }
 
-        if (reply.Tag != CommandTag.Ping)
+        if (reply.Tag != SentCommandPurpose.Ping)
         {
             return;
         }
@@ -333,7 +333,7 @@ internal sealed class InstanceLink
     private void Introduce()
     {
         _introducedWith = _monitor.Identity.ClusterId;
-        Send(CommandTag.Introduction, "CLIENT", "SETNAME", _monitor.Identity.OrderConnectionName);
+        Send(SentCommandPurpose.Introduction, "CLIENT", "SETNAME", _monitor.Identity.OrderConnectionName);
     }
 
     private void Drop()

@@ -116,7 +116,7 @@ internal abstract class WatchedInstance
         }
 
         ScriptKillSentAt = Monitor.Now;
-        Link.Send(CommandTag.Discard, "SCRIPT", "KILL");
+        Link.Send(SentCommandPurpose.Discard, "SCRIPT", "KILL");
     }
 
     /// <summary>Copies the state of the same process from its entry under its former role.</summary>

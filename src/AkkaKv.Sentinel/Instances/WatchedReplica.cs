@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>A replica's progress in switching to a new master.</summary>
-internal enum Reconfiguration
+internal enum ReplicaReconfigurationState
 {
     /// <summary>REPLICAOF has not been sent to the replica yet.</summary>
     None,
@@ -94,7 +94,7 @@ internal sealed class WatchedReplica : WatchedInstance
 
     public bool IsPromoted { get; set; }
 
-    public Reconfiguration Reconfiguration { get; set; }
+    public ReplicaReconfigurationState Reconfiguration { get; set; }
 
     public long ReconfigurationSentAt { get; set; }
 

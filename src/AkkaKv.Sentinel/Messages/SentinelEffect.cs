@@ -12,7 +12,7 @@ public sealed record OpenLink(int Link, HostPort Address) : SentinelEffect;
 public sealed record CloseLink(int Link) : SentinelEffect;
 
 /// <summary>The purpose of a command, which is passed back with its reply.</summary>
-public enum CommandTag
+public enum SentCommandPurpose
 {
     /// <summary>A command whose reply the monitor ignores.</summary>
     Discard,
@@ -37,16 +37,16 @@ public enum CommandTag
 }
 
 /// <summary>Send a command on a link; replies come in order.</summary>
-public sealed record SendCommand(int Link, CommandTag Tag, IReadOnlyList<string> Arguments) : SentinelEffect;
+public sealed record SendCommand(int Link, SentCommandPurpose Tag, IReadOnlyList<string> Arguments) : SentinelEffect;
 
 /// <summary>Persist this state. No later effect may be performed before it is durable, because a forgotten vote can be cast twice.</summary>
-public sealed record Persist(MasterState State) : SentinelEffect;
+public sealed record PersistMasterState(MasterState State) : SentinelEffect;
 
 /// <summary>Send a message to one peer sentinel, identified by its id.</summary>
-public sealed record TellPeer(string PeerId, PeerMessage Message) : SentinelEffect;
+public sealed record SendToPeerSentinel(string PeerId, PeerMessage Message) : SentinelEffect;
 
 /// <summary>Send to every sentinel the host knows, whether the monitor has met it or not.</summary>
-public sealed record TellPeers(PeerMessage Message) : SentinelEffect;
+public sealed record BroadcastToSentinels(PeerMessage Message) : SentinelEffect;
 
 /// <summary>Send a lease grant to the node that requested it.</summary>
 public sealed record GrantLease(HostPort Address, LeaseGrant Grant) : SentinelEffect;

@@ -20,7 +20,7 @@ public sealed record LinkOpened(int Link) : SentinelInput
 }
 
 /// <summary>An instance was reached at this address by its host name.</summary>
-public sealed record HostReached(string Name, string Address) : SentinelInput;
+public sealed record HostNameResolved(string Name, string Address) : SentinelInput;
 
 /// <summary>Why a link was lost or could not be opened.</summary>
 public enum LinkFailure
@@ -55,7 +55,7 @@ public enum ReplyKind
 }
 
 /// <summary>The reply to the oldest unanswered <see cref="SendCommand"/> on a link.</summary>
-public sealed record ReplyArrived(int Link, CommandTag Tag, ReplyKind Kind, string Text) : SentinelInput;
+public sealed record ReplyArrived(int Link, SentCommandPurpose Tag, ReplyKind Kind, string Text) : SentinelInput;
 
 /// <summary>A peer's message arrived.</summary>
 public sealed record PeerMessageArrived(PeerMessage Message) : SentinelInput;
@@ -66,7 +66,7 @@ public sealed record PeerMessageArrived(PeerMessage Message) : SentinelInput;
 /// <param name="Payload">The Redis Sentinel's hello message, as it was published.</param>
 public sealed record RedisHelloArrived(string Payload) : SentinelInput;
 
-/// <summary>The reply to the oldest unanswered <see cref="CommandTag.Opinion"/> of that link.</summary>
+/// <summary>The reply to the oldest unanswered <see cref="SentCommandPurpose.Opinion"/> of that link.</summary>
 /// <param name="Link">The number of the connection on which the reply arrived.</param>
 /// <param name="IsDown">Whether the other sentinel sees the master down.</param>
 /// <param name="Leader">The candidate that the other sentinel last voted for; empty for none.</param>
@@ -74,9 +74,9 @@ public sealed record RedisHelloArrived(string Payload) : SentinelInput;
 public sealed record MasterDownReplyArrived(int Link, bool IsDown, string Leader, long LeaderEpoch) : SentinelInput;
 
 /// <summary>A user accepts that acknowledged writes are lost: the next master need not prove that it has them.</summary>
-public sealed record LossAccepted : SentinelInput
+public sealed record DataLossAccepted : SentinelInput
 {
-    public static readonly LossAccepted Instance = new();
+    public static readonly DataLossAccepted Instance = new();
 }
 
 /// <summary>A replica no longer belongs to this master: SENTINEL FORGET named it, or it reports that it belongs to another shard.</summary>
@@ -136,4 +136,4 @@ public sealed record FailuresSimulated(int Flags) : SentinelInput;
 /// <summary>
 /// Monitoring ends, by SENTINEL REMOVE or because the host stops. The links are closed, and a last event is published if a user removed the master.
 /// </summary>
-public sealed record WatchEnded(bool IsRemoved) : SentinelInput;
+public sealed record MonitoringEnded(bool IsRemoved) : SentinelInput;

@@ -7,7 +7,7 @@ namespace AkkaKv.Sentinel;
 /// and periodically.
 /// </summary>
 internal sealed class PeerTracker(
-    MonitorState monitor, VoterState votes, FailoverMachine failover, ElectionSchedule schedule, ConfigurationSwitch configuration, LeaseGrantor leases)
+    MonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, ConfigurationSwitch configuration, LeaseGrantor leases)
 {
     /// <summary>The interval between an elected leader's hellos, in milliseconds. Its peers start no election while they receive them.</summary>
     public const long LeadingHelloPeriodMs = 100;
@@ -57,7 +57,7 @@ internal sealed class PeerTracker(
         monitor.Event(EventLevel.Notice, "+sentinel", peer.Details);
         monitor.Persist();
         // Send the new peer our view at once.
-        monitor.Outbox.Add(new TellPeer(id, Hello()));
+        monitor.Outbox.Add(new SendToPeerSentinel(id, Hello()));
         return peer;
     }
 
@@ -92,7 +92,7 @@ internal sealed class PeerTracker(
         }
         else if (hello.ConfigEpoch < monitor.ConfigEpoch)
         {
-            monitor.Outbox.Add(new TellPeer(peer.Id, Hello()));
+            monitor.Outbox.Add(new SendToPeerSentinel(peer.Id, Hello()));
         }
         else if (hello.MasterAddress != monitor.CurrentAddress)
         {
@@ -160,7 +160,7 @@ internal sealed class PeerTracker(
 
         _lastSent = hello;
         _lastSentAt = monitor.Now;
-        monitor.Outbox.Add(new TellPeers(hello));
+        monitor.Outbox.Add(new BroadcastToSentinels(hello));
     }
 
     private SentinelHello Hello() => new(

@@ -56,7 +56,7 @@ internal sealed class ReconnectingLink(MonitorState monitor, HostPort address)
         _connectAt = monitor.Now + ReconnectPauseMs;
     }
 
-    public void Send(CommandTag tag, params string[] arguments) => monitor.Outbox.Add(new SendCommand(Number, tag, arguments));
+    public void Send(SentCommandPurpose tag, params string[] arguments) => monitor.Outbox.Add(new SendCommand(Number, tag, arguments));
 
     public void Close()
     {

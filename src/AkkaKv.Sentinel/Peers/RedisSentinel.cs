@@ -35,10 +35,10 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
         _asked.Clear();
         foreach (var login in monitor.Identity.Credentials.ToCommands())
         {
-            Link.Send(CommandTag.Introduction, login);
+            Link.Send(SentCommandPurpose.Introduction, login);
         }
 
-        Link.Send(CommandTag.Introduction, "CLIENT", "SETNAME", monitor.Identity.ConnectionName("cmd"));
+        Link.Send(SentCommandPurpose.Introduction, "CLIENT", "SETNAME", monitor.Identity.ConnectionName("cmd"));
         Ping();
     }
 
@@ -85,14 +85,14 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
     {
         if (Link.IsUp)
         {
-            Link.Send(CommandTag.Discard, "PUBLISH", RedisSentinelHello.Channel, greeting);
+            Link.Send(SentCommandPurpose.Discard, "PUBLISH", RedisSentinelHello.Channel, greeting);
         }
     }
 
     private void Ping()
     {
         _pingedAt = monitor.Now;
-        Link.Send(CommandTag.Ping, "PING");
+        Link.Send(SentCommandPurpose.Ping, "PING");
     }
 
     private void Ask()
@@ -101,7 +101,7 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
         _asked.Enqueue(_askedEpoch);
         var master = monitor.Master.Address;
         Link.Send(
-            CommandTag.Opinion,
+            SentCommandPurpose.Opinion,
             "SENTINEL",
             "is-master-down-by-addr",
             master.Host,

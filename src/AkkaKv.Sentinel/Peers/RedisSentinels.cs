@@ -7,7 +7,7 @@ namespace AkkaKv.Sentinel;
 /// channel, get hellos there and directly, and are queried by SENTINEL IS-MASTER-DOWN-BY-ADDR. Their messages are translated into ordinary peer messages.
 /// Without such voters, no connection is opened.
 /// </summary>
-internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, FailoverMachine failover)
+internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, FailoverStateMachine failover)
 {
     private readonly Dictionary<string, RedisSentinel> _sentinels = new(StringComparer.Ordinal);
     private readonly Dictionary<HostPort, ReconnectingLink> _listening = [];
@@ -88,7 +88,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
             return FindListening(reply.Link) is not null;
         }
 
-        if (reply is { Tag: CommandTag.Ping, Kind: ReplyKind.Status })
+        if (reply is { Tag: SentCommandPurpose.Ping, Kind: ReplyKind.Status })
         {
             sentinel.Link.Heard();
             if (monitor.FindPeer(sentinel.Id) is { } peer)
@@ -253,7 +253,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
         {
             if (instance.Link.IsUp)
             {
-                instance.Link.Send(CommandTag.Discard, "PUBLISH", RedisSentinelHello.Channel, greeting);
+                instance.Link.Send(SentCommandPurpose.Discard, "PUBLISH", RedisSentinelHello.Channel, greeting);
             }
         }
         foreach (var sentinel in _sentinels.Values)
@@ -270,11 +270,11 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
         var settings = monitor.Settings;
         foreach (var login in settings.Credentials.ToCommands())
         {
-            link.Send(CommandTag.Introduction, [settings.CommandNames.Of(login[0]), .. login[1..]]);
+            link.Send(SentCommandPurpose.Introduction, [settings.CommandNames.Of(login[0]), .. login[1..]]);
         }
 
-        link.Send(CommandTag.Introduction, settings.CommandNames.Of("CLIENT"), "SETNAME", monitor.Identity.ConnectionName("pubsub"));
-        link.Send(CommandTag.Discard, settings.CommandNames.Of("SUBSCRIBE"), RedisSentinelHello.Channel);
+        link.Send(SentCommandPurpose.Introduction, settings.CommandNames.Of("CLIENT"), "SETNAME", monitor.Identity.ConnectionName("pubsub"));
+        link.Send(SentCommandPurpose.Discard, settings.CommandNames.Of("SUBSCRIBE"), RedisSentinelHello.Channel);
     }
 
     /// <summary>Warns of a sentinel that watches this master but is not a voter: two separate majorities could promote two masters.</summary>

@@ -76,14 +76,14 @@ public sealed record MasterReport(
 public sealed record InstanceReport(HostPort Address, bool IsMaster, bool IsDown, bool IsInStep, long Offset, int Priority, long SilentMs)
 {
     /// <summary>The node's last INFO and connection state.</summary>
-    public InstanceContact Contact { get; init; } = new("", 0, false, false, false);
+    public InstanceConnectionReport Contact { get; init; } = new("", 0, false, false, false);
 
     /// <summary>Whether a failover in a shard without a quorum could promote the node.</summary>
     public bool IsPromotable { get; init; }
 
     internal static InstanceReport Of(MonitorState state, WatchedInstance instance, long now) => Of(instance, now) with
     {
-        Contact = new InstanceContact(
+        Contact = new InstanceConnectionReport(
             instance.InfoText ?? "", state.Now - instance.InfoAt, instance.Link.IsUp, RefusesLogin: instance.Link is { IsUp: true, IsLoginRefused: true },
             AwaitsInfo: instance.Link.IsUp && instance.Link.InfoRequestedAt != instance.Link.InfoAnswerAskedAt),
         IsPromotable = instance is WatchedReplica replica && ReplicaSelection.IsEligible(state, replica),
@@ -100,7 +100,7 @@ public sealed record InstanceReport(HostPort Address, bool IsMaster, bool IsDown
 }
 
 /// <summary>A data node's last INFO, which is empty if it has never answered, and the state of the connection to it.</summary>
-public sealed record InstanceContact(string Info, long InfoAgeMs, bool IsConnected, bool RefusesLogin, bool AwaitsInfo);
+public sealed record InstanceConnectionReport(string Info, long InfoAgeMs, bool IsConnected, bool RefusesLogin, bool AwaitsInfo);
 
 /// <summary>A sentinel that watches the same master.</summary>
 /// <param name="Id">The sentinel's id.</param>

@@ -170,13 +170,13 @@ internal static class InstanceFields
 
         switch (replica.Reconfiguration)
         {
-            case Reconfiguration.Sent:
+            case ReplicaReconfigurationState.Sent:
                 flags.Add("reconf_sent");
                 break;
-            case Reconfiguration.InProgress:
+            case ReplicaReconfigurationState.InProgress:
                 flags.Add("reconf_inprog");
                 break;
-            case Reconfiguration.Done:
+            case ReplicaReconfigurationState.Done:
                 flags.Add("reconf_done");
                 break;
         }

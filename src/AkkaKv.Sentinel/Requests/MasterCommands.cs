@@ -49,7 +49,7 @@ public static class MasterCommands
                 WriteLossPlan(monitor.State, reply);
                 break;
             case "accept-data-loss":
-                monitor.Step(now, LossAccepted.Instance, outbox);
+                monitor.Step(now, DataLossAccepted.Instance, outbox);
                 reply.Ok();
                 break;
             case "timeline":

@@ -22,7 +22,7 @@ namespace AkkaKv.Sentinel;
 /// <param name="SimulatedFailures">SIMULATE-FAILURE's flags.</param>
 /// <param name="RunningScripts">The number of notification and reconfiguration scripts that are running.</param>
 /// <param name="QueuedScripts">The number of notification and reconfiguration scripts that are running or queued.</param>
-public sealed record SentinelFacts(
+public sealed record SentinelProcessStatistics(
     string RunId,
     int ProcessId,
     int Port,
@@ -60,7 +60,7 @@ public static class SentinelInfo
     private static readonly string[] Sections = ["server", "clients", "stats", "cpu", "sentinel"];
 
     /// <summary>Builds a sentinel's INFO text for the requested sections. No section, <c>default</c>, <c>all</c> or <c>everything</c> selects all sections.</summary>
-    public static string Write(ReadOnlySpan<string> asked, SentinelFacts facts, IReadOnlyList<MasterSummary> masters)
+    public static string Write(ReadOnlySpan<string> asked, SentinelProcessStatistics facts, IReadOnlyList<MasterSummary> masters)
     {
         var wanted = asked.ToArray().Select(section => section.ToLowerInvariant()).ToHashSet();
         if (wanted.Count == 0 || wanted.Overlaps(["default", "all", "everything"]))
@@ -86,7 +86,7 @@ public static class SentinelInfo
     }
 
     private static IEnumerable<(string Name, string Value)> Fields(
-        string section, SentinelFacts facts, IReadOnlyList<MasterSummary> masters)
+        string section, SentinelProcessStatistics facts, IReadOnlyList<MasterSummary> masters)
     {
         return section switch
         {
@@ -109,7 +109,7 @@ public static class SentinelInfo
         };
     }
 
-    private static IEnumerable<(string Name, string Value)> Server(SentinelFacts facts) =>
+    private static IEnumerable<(string Name, string Value)> Server(SentinelProcessStatistics facts) =>
     [
         ("redis_version", facts.RedisVersion.Number()),
         ("redis_mode", "sentinel"),
@@ -126,7 +126,7 @@ public static class SentinelInfo
         .. facts.ClusterId.Length > 0 ? [("cluster_id", facts.ClusterId)] : Array.Empty<(string, string)>(),
     ];
 
-    private static IEnumerable<(string Name, string Value)> SentinelSection(SentinelFacts facts, IReadOnlyList<MasterSummary> masters)
+    private static IEnumerable<(string Name, string Value)> SentinelSection(SentinelProcessStatistics facts, IReadOnlyList<MasterSummary> masters)
     {
         yield return ("sentinel_masters", Text(masters.Count));
         yield return ("sentinel_tilt", masters.Any(master => master.InTilt) ? "1" : "0");

@@ -22,7 +22,7 @@ public enum SessionResult
 /// <summary>One client of the sentinel's RESP port: its protocol version, name, user and subscriptions.</summary>
 public sealed class SentinelSession
 {
-    private readonly PortAccess _access;
+    private readonly PortAccessControl _access;
     private readonly PortLogin _login;
     private readonly SentinelSubscriptions _subscriptions;
 
@@ -33,7 +33,7 @@ public sealed class SentinelSession
     /// <param name="connectedAt">When the client connected, in monotonic milliseconds.</param>
     /// <param name="access">The ACL users of the sentinel's port.</param>
     /// <param name="output">The buffer that receives the client's replies and events.</param>
-    public SentinelSession(long id, string address, string localAddress, long connectedAt, PortAccess access, OutputBuffer output)
+    public SentinelSession(long id, string address, string localAddress, long connectedAt, PortAccessControl access, OutputBuffer output)
     {
         Id = id;
         Address = address;
@@ -76,7 +76,7 @@ public sealed class SentinelSession
     /// <summary>Whether the client listens to events.</summary>
     public bool IsSubscribed => _subscriptions.IsAny;
 
-    /// <inheritdoc cref="PortAccess.LogInByCertificate"/>
+    /// <inheritdoc cref="PortAccessControl.LogInByCertificate"/>
     public void LogInByCertificate(IReadOnlyList<string> names, long now) => _access.LogInByCertificate(_login, names, Describe(now), now);
 
     /// <summary>Executes a request that concerns only this connection, or returns that it must be forwarded.</summary>
@@ -100,7 +100,7 @@ public sealed class SentinelSession
             Reply.Error(UnknownCommand(request));
             return SessionResult.Replied;
         }
-        if (PortCommands.Find(SentinelPortTable.Value, bytes, out var mistake) is not { } row)
+        if (PortCommandLookup.Find(SentinelPortTable.Value, bytes, out var mistake) is not { } row)
         {
             Reply.Error(mistake);
             return SessionResult.Replied;
@@ -161,7 +161,7 @@ public sealed class SentinelSession
             case "client":
                 return ExecuteClient(row, request, now);
             case "command":
-                PortCommands.Describe(SentinelPortTable.Value, row, request.ToBytes(), Reply);
+                PortCommandLookup.Describe(SentinelPortTable.Value, row, request.ToBytes(), Reply);
                 break;
             case "subscribe" or "psubscribe":
                 _subscriptions.Subscribe(request.From(1), row.Name == "psubscribe");
@@ -370,7 +370,7 @@ public sealed class SentinelSession
                 Reply.Array(0);
                 break;
             case "help":
-                PortCommands.Help(row, Reply);
+                PortCommandLookup.Help(row, Reply);
                 break;
             default:
                 return SessionResult.Forward;

@@ -25,7 +25,7 @@ internal static class SentinelSettingsCommands
     {
         if (request.Count == 2)
         {
-            var rows = TimingNames.List(directory.Timings);
+            var rows = SentinelDebugTimingNames.List(directory.Timings);
             reply.Map(rows.Count);
             foreach (var (name, value) in rows)
             {
@@ -37,7 +37,7 @@ internal static class SentinelSettingsCommands
         var timings = directory.Timings;
         for (var index = 2; index < request.Count; index += 2)
         {
-            if (index + 1 >= request.Count || !TimingNames.Has(request[index]))
+            if (index + 1 >= request.Count || !SentinelDebugTimingNames.Has(request[index]))
             {
                 reply.Error($"ERR Unknown option or number of arguments for SENTINEL DEBUG '{request[index]}'");
                 return;
@@ -47,7 +47,7 @@ internal static class SentinelSettingsCommands
                 reply.Error($"ERR Invalid argument '{request[index + 1]}' for SENTINEL DEBUG '{request[index]}'");
                 return;
             }
-            timings = TimingNames.With(timings, request[index], value);
+            timings = SentinelDebugTimingNames.With(timings, request[index], value);
         }
         directory.ChangeTimings(timings);
         reply.Ok();

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>Processes an instance's reports about itself: INFO replies and pushed status messages.</summary>
-internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachine failover)
+internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateMachine failover)
 {
     private const long RefreshPeriodMs = 500;
 

@@ -91,7 +91,7 @@ public sealed class SlotMapConsensus
     public bool HasNone => _hasNone && Witnesses?.HasPast != true;
 
     /// <summary>The data nodes' evidence; call <see cref="WitnessesChanged"/> after it changes. Null: there are no data nodes to ask.</summary>
-    public DataNodeEvidenceSet? Witnesses { get; init; }
+    public ClusterHistoryEvidenceSet? Witnesses { get; init; }
 
     /// <summary>Why this sentinel has no slot map yet, worded for an operator; null if it has a map, or the cluster has none.</summary>
     public string? Obstacle => Chosen is not null || HasNone || !MayPropose ? null
@@ -189,7 +189,7 @@ public sealed class SlotMapConsensus
             case SlotMapProposed proposed:
                 Accept(proposed);
                 break;
-            case SlotBallotJoined joined:
+            case SlotBallotPromised joined:
                 OnJoined(joined);
                 break;
             case SlotMapAccepted accepted:
@@ -210,7 +210,7 @@ public sealed class SlotMapConsensus
         }
 
         Remember(_memory with { Promised = opened.Ballot });
-        Answer(opened.SenderId, new SlotBallotJoined(_myId, opened.Ballot, _memory.AcceptedIn, _memory.Accepted));
+        Answer(opened.SenderId, new SlotBallotPromised(_myId, opened.Ballot, _memory.AcceptedIn, _memory.Accepted));
     }
 
     private void Accept(SlotMapProposed proposed)
@@ -290,7 +290,7 @@ public sealed class SlotMapConsensus
         Accept(proposal);
     }
 
-    private void OnJoined(SlotBallotJoined joined)
+    private void OnJoined(SlotBallotPromised joined)
     {
         NoteIfLate(joined.Ballot);
         if (joined.Ballot != _ballot || _proposed is not null)

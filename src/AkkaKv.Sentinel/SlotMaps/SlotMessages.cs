@@ -35,7 +35,7 @@ public sealed record SlotBallotOpened(string SenderId, Ballot Ballot) : SlotMess
 /// <param name="Ballot">The ballot that the promise is for.</param>
 /// <param name="AcceptedIn">The ballot in which the sender has accepted a map last.</param>
 /// <param name="Accepted">The slot map that the sender last accepted; null if there is none yet.</param>
-public sealed record SlotBallotJoined(string SenderId, Ballot Ballot, Ballot AcceptedIn, SlotMap? Accepted) : SlotMessage(SenderId);
+public sealed record SlotBallotPromised(string SenderId, Ballot Ballot, Ballot AcceptedIn, SlotMap? Accepted) : SlotMessage(SenderId);
 
 /// <summary>Paxos accept request: asks the voters to accept a map.</summary>
 public sealed record SlotMapProposed(string SenderId, Ballot Ballot, SlotMap Map) : SlotMessage(SenderId);

@@ -17,7 +17,7 @@ public sealed class ClusterIdChoice(string myId, IReadOnlyList<string> voters)
 
     private readonly Dictionary<string, (string ClusterId, long At)> _sentinels = new(StringComparer.Ordinal);
     private readonly Dictionary<ShardNode, string> _recorded = [];
-    private readonly DataNodeEvidenceSet _witnesses = new();
+    private readonly ClusterHistoryEvidenceSet _witnesses = new();
     private long? _recordedSince;
     private long? _blankSince;
 
@@ -25,7 +25,7 @@ public sealed class ClusterIdChoice(string myId, IReadOnlyList<string> voters)
     public void HearSentinel(string sentinelId, string clusterId, long now) => _sentinels[sentinelId] = (clusterId, now);
 
     /// <summary>A data node has announced itself.</summary>
-    public void HearDataNode(ShardNode node, string clusterId, DataNodeEvidence witness, long now)
+    public void HearDataNode(ShardNode node, string clusterId, ClusterHistoryEvidence witness, long now)
     {
         _witnesses.Hear(node, witness, now);
         if (!ClusterIds.IsId(clusterId))

@@ -217,9 +217,9 @@ public static class SentinelStateCodec
     };
 
     /// <summary>Files from earlier versions lack renamed commands.</summary>
-    private static CommandNames ReadCommandNames(JsonElement settings)
+    private static RenamedCommandNames ReadCommandNames(JsonElement settings)
     {
-        var names = CommandNames.Usual;
+        var names = RenamedCommandNames.Usual;
         if (settings.TryGetProperty("renamed-commands", out var commands))
         {
             foreach (var command in commands.EnumerateObject())

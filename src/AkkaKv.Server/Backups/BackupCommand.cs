@@ -13,7 +13,7 @@ internal sealed class BackupCommand
 
     private readonly Command _command = new("backup", "Back a cluster up, once or continuously, and inspect the archive.");
     private readonly Argument<string> _archive = new("ARCHIVE") { Description = "A directory, or s3://bucket/prefix." };
-    private readonly StoreOption _store;
+    private readonly ArchiveStoreOption _store;
     private readonly Option<string?> _maxPause = new("--max-pause")
     {
         Description = "How long masters may delay replies, so that all shards are taken at one moment. It must exceed two round trips to them; "
@@ -24,7 +24,7 @@ internal sealed class BackupCommand
 
     private BackupCommand()
     {
-        _store = new StoreOption(_command);
+        _store = new ArchiveStoreOption(_command);
         AddCreate();
         AddFollow();
         Add(new("list", "Show the times that can be restored, and every FLUSHALL and FLUSHDB.") { _archive }, "Interrupted.", async run =>

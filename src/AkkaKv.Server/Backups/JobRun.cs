@@ -48,7 +48,7 @@ internal sealed record JobRun(ParseResult Arguments, JobEventLoop Loop, JobProgr
     }
 
     /// <summary>Reloads renewed certificates for the job's later connections.</summary>
-    public ServerAccess WatchCertificates(ServerAccess access)
+    public ServerConnectionOptions WatchCertificates(ServerConnectionOptions access)
     {
         if (access.Tls is not { } tls)
         {

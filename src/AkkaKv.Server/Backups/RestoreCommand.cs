@@ -24,7 +24,7 @@ internal static class RestoreCommand
         var dryRun = new Option<bool>("--dry-run") { Description = "Check the files and the target, say what would happen, and change nothing." };
         var match = new Option<string?>("--match") { Description = "Restore only the keys that match a pattern of SCAN.", HelpName = "pattern" };
         var command = new Command("restore", "Write a backup into a cluster with any number of shards.") { source, at, replace, dryRun, match };
-        var store = new StoreOption(command);
+        var store = new ArchiveStoreOption(command);
         var to = new ServerOptions(command, "--to");
         return JobRun.Attach(command,
             "Interrupted. If anything was written, the target has a key akkakv:restore-incomplete:* on each shard. Run the same command again.", async run =>
@@ -57,7 +57,7 @@ internal static class RestoreCommand
             throw new BackupException(BackupFailureKind.Usage, $"There is no option {option.Split('=')[0]}. See akkakv restore --help");
         }
 
-        if (sources is [var url] && StoreOption.IsUrl(url))
+        if (sources is [var url] && ArchiveStoreOption.IsUrl(url))
         {
             return [];
         }

@@ -150,7 +150,7 @@ internal sealed class S3Store : IArchiveStore, IDisposable
 
     /// <summary>One call for each key, because compatible servers disagree about the checksum that DeleteObjects needs.</summary>
     private async Task DeleteKeysAsync(IEnumerable<string> keys, CancellationToken stop) =>
-        await StoreTasks.MapAsync(keys, key => _calls.RunAsync("delete", key, 0, stop, async (s3, limit) =>
+        await ConcurrentStoreCalls.MapAsync(keys, key => _calls.RunAsync("delete", key, 0, stop, async (s3, limit) =>
     {
         try
         {

@@ -77,7 +77,7 @@ internal sealed class S3Upload(S3Calls calls, string key) : IUpload
 
     public Task AbortAsync() => _uploadId is null
         ? Task.CompletedTask
-        : StoreTasks.SettleAsync(
+        : ConcurrentStoreCalls.SettleAsync(
             calls.RunAsync("discard", key, 0, CancellationToken.None, (s3, limit) => s3.AbortMultipartUploadAsync(calls.Bucket, key, _uploadId, limit)));
 
     private async Task<bool> JoinAsync(AmazonS3Client s3, CancellationToken limit)

@@ -42,7 +42,7 @@ internal sealed class ServerOptions
 
     public bool IsGiven(ParseResult parsed) => parsed.GetValue(_address) is not null;
 
-    public ServerAccess Read(ParseResult parsed)
+    public ServerConnectionOptions Read(ParseResult parsed)
     {
         // The error does not echo the address, because a URL may hold a password.
         if (parsed.GetValue(_address) is not { } text || text.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(text, out var address))
@@ -62,7 +62,7 @@ internal sealed class ServerOptions
 
         var fromFile = parsed.GetValue(_password) is null ? ReadSecret(parsed, _passwordFile) : null;
         var sentinelPassword = ReadSecret(parsed, _sentinelPasswordFile);
-        return new ServerAccess
+        return new ServerConnectionOptions
         {
             Address = address,
             User = parsed.GetValue(_user) ?? "",

@@ -19,7 +19,7 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
     private const int ItemsMax = 3;
     private const int LabelWidth = 11;
 
-    private readonly TextPage _page = new(width);
+    private readonly TerminalTextBuilder _page = new(width);
     private readonly List<(string Host, string Label)> _shortNames = showsAll ? [] : FindShortNames(status);
 
     public string Write()
@@ -63,7 +63,7 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
 
     private static string Size(long? bytes) => bytes is { } known ? HumanSize.Format(known) : "?";
 
-    private static string Memory(Figures figures) =>
+    private static string Memory(SizeAndLoadFigures figures) =>
         figures.MaxMemoryBytes > 0 ? $"{Size(figures.MemoryBytes)} ({100 * figures.MemoryBytes / figures.MaxMemoryBytes}%)" : Size(figures.MemoryBytes);
 
     private static int CountSlots(int[][] ranges) => ranges.Sum(range => range[1] - range[0] + 1);
@@ -83,7 +83,7 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
         $"{zone.Name}: {Count(zone.Nodes, "node")}{(zone.NodesDown > 0 ? $" ({zone.NodesDown} down)" : "")}, {Count(zone.Masters, "master")}, "
             + $"{Count(zone.Sentinels, "sentinel")}";
 
-    private void WriteProblem(Problem problem)
+    private void WriteProblem(HealthProblem problem)
     {
         var hasRoom = showsAll || _page.LineCount < AdviceLines;
         Paragraph(Word(problem.Severity), hasRoom ? problem.Text : $"{problem.Text} Advice: --all.");

@@ -6,7 +6,7 @@ namespace AkkaKv.Server.Local;
 internal abstract class LocalConsole
 {
     /// <summary>Creates the console for standard output: plain if output is redirected, otherwise for a terminal.</summary>
-    public static LocalConsole ForOutput() => Console.IsOutputRedirected ? new PlainScreen() : new TerminalScreen();
+    public static LocalConsole ForOutput() => Console.IsOutputRedirected ? new PlainTextConsole() : new TerminalScreen();
 
     /// <summary>Runs the start of the topology; <paramref name="start"/> gets a callback for progress lines.</summary>
     public abstract Task WhileStarting(Func<Action<string>, Task> start);
@@ -20,7 +20,7 @@ internal abstract class LocalConsole
     /// <summary>Prints a table with a header row.</summary>
     public abstract void Table(IReadOnlyList<string[]> rows);
 
-    private sealed class PlainScreen : LocalConsole
+    private sealed class PlainTextConsole : LocalConsole
     {
         private readonly Lock _oneAtATime = new();
 

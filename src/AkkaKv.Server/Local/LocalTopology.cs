@@ -70,7 +70,7 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
                 // Poll one process at a time, because polling all of them would take processor time from their start.
                 foreach (ChildProcess child in _children.OrderBy(child => child.Plan.Role))
                 {
-                    await WaitAsync(child, () => Readiness.IsReadyAsync(child.Plan, plan, stop), stop).ConfigureAwait(false);
+                    await WaitAsync(child, () => TopologyReadinessCheck.IsReadyAsync(child.Plan, plan, stop), stop).ConfigureAwait(false);
                     progress($"{child.Plan.Name} is ready ({_clock.ElapsedMilliseconds} ms)");
                 }
             }).ConfigureAwait(false);
@@ -147,7 +147,7 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
             if (_children.Count >= options.StartingMax)
             {
                 ChildProcess earlier = _children[^options.StartingMax];
-                await WaitAsync(earlier, () => Readiness.HasJoinedAsync(earlier.Plan, plan, stop), stop).ConfigureAwait(false);
+                await WaitAsync(earlier, () => TopologyReadinessCheck.HasJoinedAsync(earlier.Plan, plan, stop), stop).ConfigureAwait(false);
                 progress($"{earlier.Plan.Name} has started ({_clock.ElapsedMilliseconds} ms)");
             }
             _children.Add(Start(process, directory));

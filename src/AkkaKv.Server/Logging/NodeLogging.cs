@@ -60,10 +60,10 @@ internal static class NodeLogging
     }
 
     private static ConsoleLoggerProvider ForConsole(ConsoleFormatter formatter) =>
-        new(new FixedOptions(new ConsoleLoggerOptions { FormatterName = formatter.Name }), [formatter]);
+        new(new ConstantLoggerOptions(new ConsoleLoggerOptions { FormatterName = formatter.Name }), [formatter]);
 
     /// <summary>Console logger options that never change.</summary>
-    private sealed class FixedOptions(ConsoleLoggerOptions value) : IOptionsMonitor<ConsoleLoggerOptions>
+    private sealed class ConstantLoggerOptions(ConsoleLoggerOptions value) : IOptionsMonitor<ConsoleLoggerOptions>
     {
         public ConsoleLoggerOptions CurrentValue => value;
 

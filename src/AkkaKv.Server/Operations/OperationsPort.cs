@@ -58,7 +58,7 @@ internal static class OperationsPort
                 string? problem = NodeHealth.Problem(await node.InspectAsync().ConfigureAwait(false));
                 return problem is null ? HttpResponse.Text(200, "ready") : HttpResponse.Text(503, $"not ready: {settings.Name} {problem}");
             default:
-                return PageFiles.Find(path) ?? HttpResponse.Text(404, "there are /, /status, /topology, /metrics, /health/live and /health/ready");
+                return StatusPageFiles.Find(path) ?? HttpResponse.Text(404, "there are /, /status, /topology, /metrics, /health/live and /health/ready");
         }
     }
 }

@@ -12,7 +12,7 @@ public static class RedisConfValues
     /// </summary>
     /// <param name="present">The current settings.</param>
     /// <param name="userLines">
-    /// The users, lines of "user NAME rules" with a character for each byte (<see cref="Commands.Host.ServerDefinitions.GetUserLines"/>). With an
+    /// The users, lines of "user NAME rules" with a character for each byte (<see cref="Commands.Host.NonKeyStateTransfer.GetUserLines"/>). With an
     /// <c>aclfile</c> they are not written.
     /// </param>
     /// <param name="defaults">The settings without any file: for a node, <see cref="RedisDefaults"/>. Null: a new <see cref="ServerSettings"/>.</param>

@@ -18,11 +18,11 @@ internal sealed record AnnouncedNode(string ShardName, long Since, long HeardAt)
     public IReadOnlyList<string> ConfiguredMembers { get; init; } = [];
 
     /// <summary>Whether the node is still sending announcements.</summary>
-    public bool IsAlive(long now) => now - HeardAt < AssignmentTimes.SilenceMaxMs;
+    public bool IsAlive(long now) => now - HeardAt < ShardAssignmentTimeouts.SilenceMaxMs;
 
     /// <summary>Whether the node has missed no announcement, so that this record is current.</summary>
     public bool IsFresh(long now) => now - HeardAt <= FreshMs;
 
     /// <summary>Whether the node was recently assigned a shard, and may be restarting for it.</summary>
-    public bool IsRestarting(long now) => now - AssignedAt < AssignmentTimes.RestartMs;
+    public bool IsRestarting(long now) => now - AssignedAt < ShardAssignmentTimeouts.RestartMs;
 }

@@ -6,7 +6,7 @@ namespace AkkaKv.Slots;
 /// <param name="ShardName">The shard that the nodes join.</param>
 /// <param name="Nodes">All nodes of the shard that the spares join. The first is its current master, or the initial master of a new shard.</param>
 /// <param name="Newcomers">The nodes that were spares until now.</param>
-public sealed record SparePlacement(string ShardName, IReadOnlyList<ShardNode> Nodes, IReadOnlyList<ShardNode> Newcomers);
+public sealed record SpareNodePlacement(string ShardName, IReadOnlyList<ShardNode> Nodes, IReadOnlyList<ShardNode> Newcomers);
 
 /// <summary>Decides where spare data nodes go: first into shards that lack replicas, then into new shards once there are enough spares.</summary>
 public static class NodePlacement
@@ -19,7 +19,7 @@ public static class NodePlacement
     /// <param name="nodesPerShard">The number of nodes per shard.</param>
     /// <param name="names">The names of all current and former shards.</param>
     /// <param name="zoneOf">Gives the zone of a node.</param>
-    public static SparePlacement? Plan(
+    public static SpareNodePlacement? Plan(
         IReadOnlyList<Shard> incomplete, IReadOnlyList<ShardNode> spares, int nodesPerShard, IEnumerable<string> names, Func<ShardNode, string> zoneOf)
     {
         // Sort the spares, so that all sentinels use the same order.
@@ -28,7 +28,7 @@ public static class NodePlacement
             .FirstOrDefault() is { } neediest)
         {
             var newcomer = Choose(waiting, neediest.Nodes, zoneOf);
-            return new SparePlacement(neediest.Name, [.. neediest.Nodes, newcomer], [newcomer]);
+            return new SpareNodePlacement(neediest.Name, [.. neediest.Nodes, newcomer], [newcomer]);
         }
 
         if (waiting.Count < nodesPerShard)
@@ -42,7 +42,7 @@ public static class NodePlacement
             founders.Add(Choose(waiting.Except(founders), founders, zoneOf));
         }
 
-        return new SparePlacement(NextName(names), founders, founders);
+        return new SpareNodePlacement(NextName(names), founders, founders);
     }
 
     /// <summary>

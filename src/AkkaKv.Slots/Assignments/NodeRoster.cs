@@ -83,7 +83,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     public NodeReplicationStatus? ConditionOf(ShardNode node) => _conditions.GetValueOrDefault(node);
 
     /// <summary>Pairs a data node with its zone.</summary>
-    public ZonedNode Locate(ShardNode node) => new(node, Zones.Of(ConditionOf(node)?.Zone, node.Host));
+    public NodeWithZone Locate(ShardNode node) => new(node, Zones.Of(ConditionOf(node)?.Zone, node.Host));
 
     /// <summary>Records the quorum members that a shard's master reports.</summary>
     public void HearMembers(string shardName, IReadOnlyList<string> members) => _counting[shardName] = members;
@@ -127,7 +127,7 @@ internal sealed class NodeRoster(int nodesPerShard)
 
     /// <summary>Whether a node asks for permission to stop.</summary>
     public bool IsLeaving(ShardNode node, long now) =>
-        _leaving.TryGetValue(node with { IsDown = false }, out var leaving) && now - leaving.AskedAt < AssignmentTimes.SilenceMaxMs;
+        _leaving.TryGetValue(node with { IsDown = false }, out var leaving) && now - leaving.AskedAt < ShardAssignmentTimeouts.SilenceMaxMs;
 
     /// <summary>Whether a node has asked for permission to stop, and has not come back since.</summary>
     public bool WasToldToStop(ShardNode node) => _leaving.ContainsKey(node with { IsDown = false });
@@ -174,7 +174,7 @@ internal sealed class NodeRoster(int nodesPerShard)
         && Staying(shard, now).Count(other => counting.Contains(other.ToString())) == counting.Count;
 
     /// <summary>The watched shard with slots that lists this spare as a quorum member, which happens when a member has lost its disk.</summary>
-    public Shard? FindShardOfMember(ShardNode spare, ClusterView view, IAssignmentEffects effects) =>
+    public Shard? FindShardOfMember(ShardNode spare, ClusterView view, IShardAssignerHost effects) =>
         view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && view.HasOrAwaitsSlots(shard.Name)
             && effects.IsWatched(shard.Name));
 }

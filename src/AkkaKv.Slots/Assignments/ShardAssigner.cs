@@ -13,12 +13,12 @@ public sealed class ShardAssigner
     private const long LookEveryMs = 500;
 
     private readonly Dictionary<(string Shard, string Node), long> _awaySince = [];
-    private readonly IAssignmentEffects _effects;
-    private readonly AssignmentTimes _times;
+    private readonly IShardAssignerHost _effects;
+    private readonly ShardAssignmentTimeouts _times;
     private readonly NodeRoster _roster;
-    private readonly LeavePermission _leaving;
-    private readonly NodeRelease _release;
-    private readonly SpareAssignment _spares;
+    private readonly NodeStopPolicy _leaving;
+    private readonly UnneededNodeReleaser _release;
+    private readonly SpareNodeAssigner _spares;
     private readonly ZoneRepair _repair;
     private bool _isNew;
     private long _lookAt;
@@ -29,15 +29,15 @@ public sealed class ShardAssigner
     /// <param name="nodesPerShard">The number of nodes per shard.</param>
     /// <param name="replaceAfterMs">How long a node must be down before it is replaced.</param>
     /// <param name="turn">This sentinel's index among the voters, from 0.</param>
-    public ShardAssigner(IAssignmentEffects effects, int nodesPerShard, long replaceAfterMs, int turn)
+    public ShardAssigner(IShardAssignerHost effects, int nodesPerShard, long replaceAfterMs, int turn)
     {
         _effects = effects;
-        _times = new AssignmentTimes(replaceAfterMs, turn);
+        _times = new ShardAssignmentTimeouts(replaceAfterMs, turn);
         _roster = new NodeRoster(nodesPerShard);
         _repair = new ZoneRepair(_roster, _times, effects);
-        _leaving = new LeavePermission(_roster, _repair, _times, effects);
-        _release = new NodeRelease(_roster, _repair, _times, effects);
-        _spares = new SpareAssignment(_roster, _leaving, _release, _repair, _times, effects);
+        _leaving = new NodeStopPolicy(_roster, _repair, _times, effects);
+        _release = new UnneededNodeReleaser(_roster, _repair, _times, effects);
+        _spares = new SpareNodeAssigner(_roster, _leaving, _release, _repair, _times, effects);
     }
 
     /// <summary>Whether replicas may change their shards, so that each shard is spread over the zones.</summary>
@@ -89,7 +89,7 @@ public sealed class ShardAssigner
     public void HearCondition(ShardNode node, NodeReplicationStatus condition) => _roster.HearCondition(node, condition);
 
     /// <summary>The nodes that have no shard.</summary>
-    public IReadOnlyList<ZonedNode> GetSpares(long now) =>
+    public IReadOnlyList<NodeWithZone> GetSpares(long now) =>
         [.. _roster.PresentIn("", now).OrderBy(node => node.ToString(), StringComparer.Ordinal).Select(_roster.Locate)];
 
     /// <summary>Records the quorum members that a master reports, and sends it a new member list if one is needed.</summary>
@@ -230,7 +230,7 @@ public sealed class ShardAssigner
             && view.Shards.All(shard => !shard.Master.IsDown && _roster.KeepsWorking(shard, now)
             && (_roster.QuorumMembers.ContainsKey(shard.Name) || IsHalfThere(shard)));
         _readySince = isReady ? _readySince ?? now : null;
-        if (now - _readySince >= AssignmentTimes.GatherMs + _times.StaggerMs)
+        if (now - _readySince >= ShardAssignmentTimeouts.GatherMs + _times.StaggerMs)
         {
             _effects.Bootstrap([.. view.Shards.Select(shard => shard.Name)]);
         }

@@ -3,7 +3,7 @@ namespace AkkaKv.Slots;
 /// <summary>A data node and its zone, as <see cref="Zones.Of"/> gives it.</summary>
 /// <param name="Node">The data node whose zone is given.</param>
 /// <param name="Zone">The node's zone.</param>
-public sealed record ZonedNode(ShardNode Node, string Zone)
+public sealed record NodeWithZone(ShardNode Node, string Zone)
 {
     /// <inheritdoc/>
     public override string ToString() => $"{Node} (zone {Zone})";
@@ -13,17 +13,17 @@ public sealed record ZonedNode(ShardNode Node, string Zone)
 /// <param name="Name">The shard's name.</param>
 /// <param name="Members">The shard's master, followed by the replicas that are members.</param>
 /// <param name="HasQuorum">Whether the shard needs a majority of its members.</param>
-public sealed record ZonedShard(string Name, IReadOnlyList<ZonedNode> Members, bool HasQuorum)
+public sealed record ShardWithZones(string Name, IReadOnlyList<NodeWithZone> Members, bool HasQuorum)
 {
     /// <summary>The shard members that a zone repair may move. The master is never moved, so clients notice nothing.</summary>
-    public IEnumerable<ZonedNode> Replicas => Members.Skip(1);
+    public IEnumerable<NodeWithZone> Replicas => Members.Skip(1);
 
     /// <summary>The same shard after one node has joined and another has left; either may be null.</summary>
-    public ZonedShard With(ZonedNode? incoming, ZonedNode? outgoing) =>
-        this with { Members = [.. Members.Where(member => member != outgoing).Append(incoming).OfType<ZonedNode>()] };
+    public ShardWithZones With(NodeWithZone? incoming, NodeWithZone? outgoing) =>
+        this with { Members = [.. Members.Where(member => member != outgoing).Append(incoming).OfType<NodeWithZone>()] };
 
     /// <inheritdoc/>
-    public bool Equals(ZonedShard? other) => other is not null && (Name, HasQuorum) == (other.Name, other.HasQuorum) && Members.SequenceEqual(other.Members);
+    public bool Equals(ShardWithZones? other) => other is not null && (Name, HasQuorum) == (other.Name, other.HasQuorum) && Members.SequenceEqual(other.Members);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, Members.Count);
@@ -32,17 +32,17 @@ public sealed record ZonedShard(string Name, IReadOnlyList<ZonedNode> Members, b
 /// <summary>A node that is not a member of any shard.</summary>
 /// <param name="Node">The free data node, with its zone.</param>
 /// <param name="ShardName">The shard that the node replicates without being a member; empty for a spare.</param>
-public sealed record FreeNode(ZonedNode Node, string ShardName);
+public sealed record NonMemberNode(NodeWithZone Node, string ShardName);
 
 /// <summary>The shards and zones of all data nodes, in the same order at every sentinel.</summary>
 /// <param name="Shards">The shards, each with its members and their zones.</param>
 /// <param name="Free">The nodes that are not members of any shard.</param>
-public sealed record ZoneLayout(IReadOnlyList<ZonedShard> Shards, IReadOnlyList<FreeNode> Free)
+public sealed record ZoneLayout(IReadOnlyList<ShardWithZones> Shards, IReadOnlyList<NonMemberNode> Free)
 {
     /// <summary>The zone layout after a repair step.</summary>
-    public ZoneLayout After(ZoneStep step) => new(
+    public ZoneLayout After(ZoneRepairStep step) => new(
         [.. Shards.Select(shard => shard.Name == step.ShardName ? shard.With(step.Incoming, step.Outgoing) : shard)],
-        [.. Free.Where(free => free.Node != step.Incoming), .. step.Outgoing is { } outgoing ? (FreeNode[])[new(outgoing, "")] : []]);
+        [.. Free.Where(free => free.Node != step.Incoming), .. step.Outgoing is { } outgoing ? (NonMemberNode[])[new(outgoing, "")] : []]);
 
     /// <inheritdoc/>
     public bool Equals(ZoneLayout? other) => other is not null && Shards.SequenceEqual(other.Shards) && Free.SequenceEqual(other.Free);
@@ -55,7 +55,7 @@ public sealed record ZoneLayout(IReadOnlyList<ZonedShard> Shards, IReadOnlyList<
 /// <param name="ShardName">The name of the shard whose members change.</param>
 /// <param name="Incoming">The free node that joins the shard; null if no node joins.</param>
 /// <param name="Outgoing">The replica that leaves the shard after the incoming node has joined; null if no replica leaves.</param>
-public sealed record ZoneStep(string ShardName, ZonedNode? Incoming, ZonedNode? Outgoing)
+public sealed record ZoneRepairStep(string ShardName, NodeWithZone? Incoming, NodeWithZone? Outgoing)
 {
     /// <inheritdoc/>
     public override string ToString() =>

@@ -15,7 +15,7 @@ public sealed class ZonePlanner(int nodesPerShard)
     private const int StepsMax = 3;
 
     /// <summary>Plans the next zone repair step; null if no step helps.</summary>
-    public ZoneStep? Next(ZoneLayout layout)
+    public ZoneRepairStep? Next(ZoneLayout layout)
     {
         if (!layout.Shards.SelectMany(shard => shard.Members).Concat(layout.Free.Select(free => free.Node)).DistinctBy(node => node.Zone).Skip(1).Any())
         {
@@ -39,11 +39,11 @@ public sealed class ZonePlanner(int nodesPerShard)
     /// Finds a shard that is one member short and may have lent a replica. Without a quorum, only a shard that is entirely in one zone lends; any other is
     /// short for a different reason.
     /// </summary>
-    public ZonedShard? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
+    public ShardWithZones? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
         shard.Members.Count == nodesPerShard - 1 && shard.Members.Count >= LenderMembersMin && (shard.HasQuorum || Cost(shard, shard.Members[0]) > 0));
 
     /// <summary>Finds the shortest sequence of steps that starts with a free node. Each later step uses the node that the previous one freed.</summary>
-    private (ZoneStep First, int Steps)? Replace(ZoneLayout layout)
+    private (ZoneRepairStep First, int Steps)? Replace(ZoneLayout layout)
     {
         var shards = Complete(layout);
         var crowded = shards.FindAll(shard => Excess(shard) > 0);
@@ -63,7 +63,7 @@ public sealed class ZonePlanner(int nodesPerShard)
                     };
                     if (helps)
                     {
-                        return (new ZoneStep(shard.Name, incoming, outgoing), steps);
+                        return (new ZoneRepairStep(shard.Name, incoming, outgoing), steps);
                     }
                 }
             }
@@ -73,25 +73,25 @@ public sealed class ZonePlanner(int nodesPerShard)
     }
 
     /// <summary>Without a free node, a shard that is already at risk lends a replica to another shard, and gets the replaced node in return.</summary>
-    private ZoneStep? Lend(ZoneLayout layout) => nodesPerShard <= LenderMembersMin ? null : Complete(layout)
+    private ZoneRepairStep? Lend(ZoneLayout layout) => nodesPerShard <= LenderMembersMin ? null : Complete(layout)
         .SelectMany(shard => shard.Replicas.Where(replica => Exchange(shard.With(null, replica), replica, layout) is not null)
-        .Select(replica => new ZoneStep(shard.Name, null, replica)))
+        .Select(replica => new ZoneRepairStep(shard.Name, null, replica)))
         .FirstOrDefault();
 
-    private ZoneStep? Refill(ZonedShard lacking, ZoneLayout layout)
+    private ZoneRepairStep? Refill(ShardWithZones lacking, ZoneLayout layout)
     {
         if (layout.Free.MinBy(free => (free.ShardName != lacking.Name, Cost(lacking, free.Node)))?.Node is not { } incoming)
         {
             return null;
         }
 
-        return (layout.Free.Count == 1 ? Exchange(lacking, incoming, layout) : null) ?? new ZoneStep(lacking.Name, incoming, null);
+        return (layout.Free.Count == 1 ? Exchange(lacking, incoming, layout) : null) ?? new ZoneRepairStep(lacking.Name, incoming, null);
     }
 
     /// <summary>The step that swaps a free node into another shard, when its zone does not suit the shard that lacks a member.</summary>
-    private ZoneStep? Exchange(ZonedShard lacking, ZonedNode node, ZoneLayout layout) => Cost(lacking, node) == 0 ? null
+    private ZoneRepairStep? Exchange(ShardWithZones lacking, NodeWithZone node, ZoneLayout layout) => Cost(lacking, node) == 0 ? null
         : Openings(Complete(layout).Where(other => other.Name != lacking.Name), node)
-            .Select(opening => (Step: new ZoneStep(opening.Shard.Name, node, opening.Outgoing),
+            .Select(opening => (Step: new ZoneRepairStep(opening.Shard.Name, node, opening.Outgoing),
                 Gain: Gain(opening.Shard, node, opening.Outgoing) + 1 - Cost(lacking, opening.Outgoing)))
             .Where(choice => choice.Gain > 0)
             .OrderByDescending(choice => choice.Gain)
@@ -101,7 +101,7 @@ public sealed class ZonePlanner(int nodesPerShard)
     /// Finishes a replacement that has only added its node, because the shard has no quorum or its master changed halfway. An extra member that blocks no
     /// repair stays, because an operator may have added it.
     /// </summary>
-    private ZoneStep? Trim(ZoneLayout layout)
+    private ZoneRepairStep? Trim(ZoneLayout layout)
     {
         var lacking = FindShort(layout);
         foreach (var shard in layout.Shards.Where(shard => shard.Members.Count == nodesPerShard + 1))
@@ -110,37 +110,37 @@ public sealed class ZonePlanner(int nodesPerShard)
                 .Select(replica => (
                     Replica: replica,
                     Excess: Excess(shard.With(null, replica)) + (lacking is null ? 0 : Cost(lacking, replica)),
-                    Steps: Replace(layout.After(new ZoneStep(shard.Name, null, replica)))?.Steps ?? int.MaxValue))
+                    Steps: Replace(layout.After(new ZoneRepairStep(shard.Name, null, replica)))?.Steps ?? int.MaxValue))
                 .MinBy(choice => (choice.Excess, choice.Steps));
             if (lacking is not null || best.Excess < Excess(shard) || best.Steps <= StepsMax)
             {
-                return new ZoneStep(shard.Name, null, best.Replica);
+                return new ZoneRepairStep(shard.Name, null, best.Replica);
             }
         }
 
         return null;
     }
 
-    private List<ZonedShard> Complete(ZoneLayout layout) => [.. layout.Shards.Where(shard => shard.Members.Count == nodesPerShard)];
+    private List<ShardWithZones> Complete(ZoneLayout layout) => [.. layout.Shards.Where(shard => shard.Members.Count == nodesPerShard)];
 
     /// <summary>The replicas of other zones that a node can replace without raising their shard's excess.</summary>
-    private IEnumerable<(ZonedShard Shard, ZonedNode Outgoing)> Openings(IEnumerable<ZonedShard> shards, ZonedNode incoming) =>
+    private IEnumerable<(ShardWithZones Shard, NodeWithZone Outgoing)> Openings(IEnumerable<ShardWithZones> shards, NodeWithZone incoming) =>
         shards.SelectMany(
             shard => shard.Replicas.Where(replica => replica.Zone != incoming.Zone && Gain(shard, incoming, replica) >= 0).Select(replica => (shard, replica)));
 
-    private bool Improves(ZonedShard shard, ZonedNode incoming) => shard.Replicas.Any(replica => Gain(shard, incoming, replica) > 0);
+    private bool Improves(ShardWithZones shard, NodeWithZone incoming) => shard.Replicas.Any(replica => Gain(shard, incoming, replica) > 0);
 
     /// <summary>By how much replacing a member lowers the number of a shard's members beyond the per-zone limit.</summary>
-    private int Gain(ZonedShard shard, ZonedNode incoming, ZonedNode outgoing) =>
+    private int Gain(ShardWithZones shard, NodeWithZone incoming, NodeWithZone outgoing) =>
         (CountIn(shard, outgoing.Zone) > PerZoneMax(shard) ? 1 : 0) - Cost(shard, incoming);
 
     /// <summary>By how much adding a member raises the number of a shard's members beyond the per-zone limit.</summary>
-    private int Cost(ZonedShard shard, ZonedNode incoming) => CountIn(shard, incoming.Zone) >= PerZoneMax(shard) ? 1 : 0;
+    private int Cost(ShardWithZones shard, NodeWithZone incoming) => CountIn(shard, incoming.Zone) >= PerZoneMax(shard) ? 1 : 0;
 
-    private int Excess(ZonedShard shard) => shard.Members.CountBy(member => member.Zone).Sum(zone => Math.Max(0, zone.Value - PerZoneMax(shard)));
+    private int Excess(ShardWithZones shard) => shard.Members.CountBy(member => member.Zone).Sum(zone => Math.Max(0, zone.Value - PerZoneMax(shard)));
 
     /// <summary>The most members per zone, at least 1: a quorum of two cannot lose a member, but its data still survive in a second zone.</summary>
-    private int PerZoneMax(ZonedShard shard) => Math.Max(1, Zones.LossMax(nodesPerShard, shard.HasQuorum));
+    private int PerZoneMax(ShardWithZones shard) => Math.Max(1, Zones.LossMax(nodesPerShard, shard.HasQuorum));
 
-    private static int CountIn(ZonedShard shard, string zone) => shard.Members.Count(member => member.Zone == zone);
+    private static int CountIn(ShardWithZones shard, string zone) => shard.Members.Count(member => member.Zone == zone);
 }

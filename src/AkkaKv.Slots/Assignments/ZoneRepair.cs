@@ -2,7 +2,7 @@ namespace AkkaKv.Slots;
 
 /// <summary>Carries out the steps of the <see cref="ZonePlanner"/>, one at a time in the whole cluster.</summary>
 /// <remarks>Each order of a zone repair follows from the current layout, so any sentinel can continue the repair. While a member is down there is no step, and the normal rules refill the shards. Write safety does not depend on this class: a master changes its quorum safely whatever it is ordered, and a quorum member refuses to leave.</remarks>
-internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssignmentEffects effects)
+internal sealed class ZoneRepair(NodeRoster roster, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     /// <summary>How long all shards must have been healthy before a zone repair step begins.</summary>
     private const long CalmMs = 5_000;
@@ -16,17 +16,17 @@ internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssi
     /// <summary>The wait before a zone repair order doubles with each repetition, up to this many times, because a sentinel with a different view may be undoing the order.</summary>
     private const int DoublingsMax = 10;
 
-    private readonly ZoneSurvey _survey = new(roster, times, effects);
+    private readonly ZoneLayoutReader _survey = new(roster, times, effects);
     private readonly ZonePlanner _planner = new(roster.NodesPerShard);
-    private readonly Dictionary<(ZoneStep, Stage), int> _attempts = [];
-    private (ZoneLayout? Layout, ZoneStep? Step) _plan;
-    private (ZoneStep Step, long Since)? _begun;
-    private ((ZoneStep, Stage) Order, long Since)? _ready;
+    private readonly Dictionary<(ZoneRepairStep, ZoneRepairStage), int> _attempts = [];
+    private (ZoneLayout? Layout, ZoneRepairStep? Step) _plan;
+    private (ZoneRepairStep Step, long Since)? _begun;
+    private ((ZoneRepairStep, ZoneRepairStage) Order, long Since)? _ready;
     private (string ShardName, long SeenAt)? _refilled;
-    private ZoneStep? _active;
+    private ZoneRepairStep? _active;
     private long? _activeAt;
 
-    private enum Stage
+    private enum ZoneRepairStage
     {
         /// <summary>The incoming node leaves the shard that does not need it.</summary>
         Release,
@@ -46,7 +46,7 @@ internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssi
 
     /// <summary>Whether a shard that lacks a member is about to get one.</summary>
     public bool IsRefilling(string shardName, long now) =>
-        _refilled is { } refilled && refilled.ShardName == shardName && now - refilled.SeenAt < AssignmentTimes.RestartMs;
+        _refilled is { } refilled && refilled.ShardName == shardName && now - refilled.SeenAt < ShardAssignmentTimeouts.RestartMs;
 
     /// <summary>Describes the next zone repair step for an operator; null if there is none.</summary>
     public string? Explain() => _plan.Step is not { } step ? null
@@ -79,7 +79,7 @@ internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssi
         var origin = step.Incoming is { } incoming ? roster.Nodes[incoming.Node].ShardName : step.ShardName;
         var lacking = _planner.FindShort(layout);
         var isUnderWay = lacking is not null || (step.Incoming is not null && origin == step.ShardName);
-        var mayAct = IsOn || (isUnderWay && now - _activeAt < AssignmentTimes.RestartMs);
+        var mayAct = IsOn || (isUnderWay && now - _activeAt < ShardAssignmentTimeouts.RestartMs);
         _begun = !mayAct ? null : _begun?.Step == step ? _begun : (step, now);
         if (_begun is not { } begun || (now - begun.Since) / StepMaxMs % 2 == 1)
         {
@@ -92,21 +92,21 @@ internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssi
         Advance(step, origin, isUnderWay, layout, view, now);
     }
 
-    private void Advance(ZoneStep step, string origin, bool isUnderWay, ZoneLayout layout, ClusterView view, long now)
+    private void Advance(ZoneRepairStep step, string origin, bool isUnderWay, ZoneLayout layout, ClusterView view, long now)
     {
         var shard = layout.Shards.First(one => one.Name == step.ShardName);
-        var stage = origin == shard.Name ? Stage.Switch : origin.Length == 0 ? Stage.Join : Stage.Release;
+        var stage = origin == shard.Name ? ZoneRepairStage.Switch : origin.Length == 0 ? ZoneRepairStage.Join : ZoneRepairStage.Release;
         var concerned = layout.Shards.Where(one => one == shard || one.Name == origin).ToList();
         var isReady = (isUnderWay ? concerned : layout.Shards).All(one => one.Members.All(member => _survey.IsInStep(member.Node, view.Find(one.Name)!, now)))
-            && (stage != Stage.Switch || step.Incoming is null || _survey.IsInStep(step.Incoming.Node, view.Find(shard.Name)!, now))
+            && (stage != ZoneRepairStage.Switch || step.Incoming is null || _survey.IsInStep(step.Incoming.Node, view.Find(shard.Name)!, now))
             && (isUnderWay || (view.Map!.Moves.Count == 0 && view.HasOrAwaitsSlots(shard.Name)));
         var order = (step, stage);
         _ready = !isReady ? null : _ready?.Order == order ? _ready : (order, now);
 
         var attempts = _attempts.GetValueOrDefault(order);
         var isLending = step.Incoming is null && shard.Members.Count == roster.NodesPerShard;
-        var waitMs = (isLending ? CalmBeforeLendingMs : isUnderWay ? AssignmentTimes.GatherMs : CalmMs) << Math.Min(attempts, DoublingsMax);
-        var nodes = concerned.SelectMany(one => one.Members).Append(step.Incoming).OfType<ZonedNode>();
+        var waitMs = (isLending ? CalmBeforeLendingMs : isUnderWay ? ShardAssignmentTimeouts.GatherMs : CalmMs) << Math.Min(attempts, DoublingsMax);
+        var nodes = concerned.SelectMany(one => one.Members).Append(step.Incoming).OfType<NodeWithZone>();
         if (!(now - _ready?.Since >= waitMs + times.StaggerMs) || !nodes.All(node => roster.Nodes[node.Node].IsFresh(now)))
         {
             return;
@@ -116,20 +116,20 @@ internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssi
         Order(step, stage, shard, now);
     }
 
-    private void Order(ZoneStep step, Stage stage, ZonedShard shard, long now)
+    private void Order(ZoneRepairStep step, ZoneRepairStage stage, ShardWithZones shard, long now)
     {
         List<ShardNode> members = [.. shard.With(step.Incoming, step.Outgoing).Members.Select(member => member.Node)];
         switch (stage)
         {
-            case Stage.Release:
+            case ZoneRepairStage.Release:
                 effects.Assign(step.Incoming!.Node, "", []);
                 break;
-            case Stage.Join:
+            case ZoneRepairStage.Join:
                 effects.Log($"To spread the shards over the zones, {step.Incoming} becomes a replica in {shard.Name}");
                 effects.Assign(step.Incoming!.Node, shard.Name, members);
                 roster.NoteAssigned(step.Incoming.Node, now);
                 break;
-            case Stage.Switch:
+            case ZoneRepairStage.Switch:
                 effects.Log($"To spread the shards over the zones, {step}");
                 if (shard.HasQuorum)
                 {

@@ -26,7 +26,7 @@ internal sealed record BackupOptions(string Program, string[] Parts, int Keys, i
     /// <exception cref="FormatException">An argument is unknown or lacks its value.</exception>
     public static BackupOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
         var options = new BackupOptions(
             arguments.Text("--akkakv", SideBySideOptions.BuiltProgram),

@@ -17,7 +17,7 @@ internal static class BackupSourceCosts
             connection.FillNumbered(options.Keys);
         }
 
-        var (table, write) = (new FigureTable(), $"INCR {{{ClusterWriter.Tags[0]}}}");
+        var (table, write) = (new MeasurementTable(), $"INCR {{{ClusterWriter.Tags[0]}}}");
 
         // Warm-up: the nodes compile the write path during their first seconds of writes.
         using (new PingProbe(cluster.MasterPort(0), write))
@@ -49,7 +49,7 @@ internal static class BackupSourceCosts
         }
 
         using var master = options.StartNode(options.Keys);
-        var table = new FigureTable();
+        var table = new MeasurementTable();
         foreach (var pipeline in (int[])[1, 16])
         {
             var requests = pipeline == 1 ? options.Keys / 4 : options.Keys * 2;

@@ -17,8 +17,8 @@ internal static class BackupToolCosts
         }
 
         var file = new FileInfo(Directory.GetFiles(archive.Path, "*.rdb", SearchOption.AllDirectories).Single());
-        string[] peers = [.. ((string[])[Peers.Redis, Peers.Valkey]).Where(peer => RedisBenchmark.CanCompare(peer))];
-        var table = new FigureTable();
+        string[] peers = [.. ((string[])[PeerServerPrograms.Redis, PeerServerPrograms.Valkey]).Where(peer => RedisBenchmark.CanCompare(peer))];
+        var table = new MeasurementTable();
         for (var round = 0; round < options.Rounds; round++)
         {
             TimeSpan time;

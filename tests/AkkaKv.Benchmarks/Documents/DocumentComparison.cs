@@ -19,21 +19,21 @@ internal static class DocumentComparison
     private static readonly int[] Pipelines = [1, 64];
     private static readonly TimeSpan WarmUpTime = TimeSpan.FromMilliseconds(150);
 
-    private static readonly Request HashRead = new("HGET", $"HGET hash:# {Field}", RecordsInLarge);
-    private static readonly Request HashWrite = Write("HSET", $"HSET hash:# {Field}", RecordsInLarge, quote: "");
-    private static readonly Request SmallRead = new("JSON.GET, 1 KB", $"JSON.GET record:# $.{Field}", RecordsInLarge);
-    private static readonly Request SmallWrite = Write("JSON.SET, 1 KB", $"JSON.SET record:# $.{Field}", RecordsInLarge);
+    private static readonly MeasuredRequest HashRead = new("HGET", $"HGET hash:# {Field}", RecordsInLarge);
+    private static readonly MeasuredRequest HashWrite = Write("HSET", $"HSET hash:# {Field}", RecordsInLarge, quote: "");
+    private static readonly MeasuredRequest SmallRead = new("JSON.GET, 1 KB", $"JSON.GET record:# $.{Field}", RecordsInLarge);
+    private static readonly MeasuredRequest SmallWrite = Write("JSON.SET, 1 KB", $"JSON.SET record:# $.{Field}", RecordsInLarge);
 
-    private static readonly (Request Measured, Request Baseline, Goal Goal)[] Pairs =
+    private static readonly (MeasuredRequest Measured, MeasuredRequest Baseline, PerformanceGoal Goal)[] Pairs =
     [
-        (SmallRead, HashRead, Goal.JsonRate),
-        (SmallWrite, HashWrite, Goal.JsonRate),
+        (SmallRead, HashRead, PerformanceGoal.JsonRate),
+        (SmallWrite, HashWrite, PerformanceGoal.JsonRate),
         .. InLarge("object of 25,000 strings", "wide $.member#", WideMembers),
         .. InLarge("object of 1,000 records", $"nested $.item#.{Field}", RecordsInLarge),
         .. InLarge("array of 1,000 records", $"list $[500].{Field}", 1),
-        (new("BF.ADD, known item", "BF.ADD filter item:#", Items), new("SADD, known member", "SADD set item:#", Items), Goal.BloomRate),
+        (new("BF.ADD, known item", "BF.ADD filter item:#", Items), new("SADD, known member", "SADD set item:#", Items), PerformanceGoal.BloomRate),
         (new("BF.ADD, new item", "BF.ADD fresh item:#", 0, $"DEL fresh;BF.RESERVE fresh 0.01 {Items}"),
-            new("SADD, new member", "SADD fresh item:#", 0, "DEL fresh"), Goal.BloomRate),
+            new("SADD, new member", "SADD fresh item:#", 0, "DEL fresh"), PerformanceGoal.BloomRate),
     ];
 
     public static int Execute(DocumentOptions options)
@@ -44,19 +44,19 @@ internal static class DocumentComparison
         }
 
         CompareRates(options);
-        Markdown.Header($"{options.Count:N0} documents", "bytes of text", "resident bytes each (`used_memory`)", "resident / text");
-        Goal.JsonMemory.Record([MeasureMemory(options, "records", Record), MeasureMemory(options, "arrays of short decimals", Decimals)]);
+        MarkdownTable.Header($"{options.Count:N0} documents", "bytes of text", "resident bytes each (`used_memory`)", "resident / text");
+        PerformanceGoal.JsonMemory.Record([MeasureMemory(options, "records", Record), MeasureMemory(options, "arrays of short decimals", Decimals)]);
         return 0;
     }
 
     // Two values of different lengths take turns, so that most writes move the bytes behind the field.
-    private static Request Write(string name, string command, int keys, string quote = "\"") =>
+    private static MeasuredRequest Write(string name, string command, int keys, string quote = "\"") =>
         new(name, $"{command} {quote}sixteen-letters-{quote};{command} {quote}now-twenty-letters--{quote}", keys);
 
-    private static (Request, Request, Goal)[] InLarge(string shape, string keyAndPath, int keys) =>
+    private static (MeasuredRequest, MeasuredRequest, PerformanceGoal)[] InLarge(string shape, string keyAndPath, int keys) =>
     [
-        (new($"JSON.GET, 1 MB {shape}", $"JSON.GET {keyAndPath}", keys), SmallRead, Goal.LargeJsonRate),
-        (Write($"JSON.SET, 1 MB {shape}", $"JSON.SET {keyAndPath}", keys), SmallWrite, Goal.LargeJsonRate),
+        (new($"JSON.GET, 1 MB {shape}", $"JSON.GET {keyAndPath}", keys), SmallRead, PerformanceGoal.LargeJsonRate),
+        (Write($"JSON.SET, 1 MB {shape}", $"JSON.SET {keyAndPath}", keys), SmallWrite, PerformanceGoal.LargeJsonRate),
     ];
 
     private static void CompareRates(DocumentOptions options)
@@ -68,7 +68,7 @@ internal static class DocumentComparison
         using var connection = new RespConnection(server.Port);
         Fill(server, connection, Math.Min(Items, options.Count));
         using var generator = new LoadGenerator(server.Port, Connections);
-        Request[] requests = [.. Pairs.SelectMany(pair => (Request[])[pair.Measured, pair.Baseline]).Distinct()];
+        MeasuredRequest[] requests = [.. Pairs.SelectMany(pair => (MeasuredRequest[])[pair.Measured, pair.Baseline]).Distinct()];
         var rates = requests.SelectMany(request => Pipelines.Select(pipeline => (request, pipeline))).ToDictionary(turn => turn, _ => new List<double>());
         var random = new Random(1);
         for (var round = options.Rounds > 1 ? -3 : 0; round < options.Rounds; round++)
@@ -85,12 +85,12 @@ internal static class DocumentComparison
             }
         }
 
-        Markdown.Header(
+        MarkdownTable.Header(
             ["request", "compared with", .. Pipelines.Select(pipeline => $"ratio of rates, -P {pipeline}"), $"thousands a second, -P {Pipelines[^1]}"]);
         foreach (var (measured, baseline, _) in Pairs)
         {
             var rate = Estimate.Of(rates[(measured, Pipelines[^1])]).Median / 1000;
-            Markdown.Row([measured.Name, baseline.Name, .. Pipelines.Select(pipeline => $"{Ratio(measured, baseline, pipeline)}"), Markdown.Number(rate)]);
+            MarkdownTable.Row([measured.Name, baseline.Name, .. Pipelines.Select(pipeline => $"{Ratio(measured, baseline, pipeline)}"), MarkdownTable.Number(rate)]);
         }
 
         foreach (var pairs in Pairs.GroupBy(pair => pair.Goal))
@@ -99,7 +99,7 @@ internal static class DocumentComparison
                 pair => Pipelines.Select(pipeline => ($"{pair.Measured.Name} -P {pipeline}", Ratio(pair.Measured, pair.Baseline, pipeline).Median))));
         }
 
-        Estimate Ratio(Request measured, Request baseline, int pipeline) =>
+        Estimate Ratio(MeasuredRequest measured, MeasuredRequest baseline, int pipeline) =>
             Estimate.Of(rates[(measured, pipeline)].Zip(rates[(baseline, pipeline)], (one, other) => one / other));
     }
 
@@ -130,7 +130,7 @@ internal static class DocumentComparison
         LoadGenerator.Fill(server.Port, request, options.Count);
         var used = ((connection.InfoNumber("memory", "used_memory") ?? 0) - usedBefore) / (double)options.Count;
         var resident = (server.ResidentBytes - residentBefore) / (double)options.Count;
-        Markdown.Row(name, $"{document.Length:N0}", $"{resident:N0} ({used:N0})", $"{resident / document.Length:F2}");
+        MarkdownTable.Row(name, $"{document.Length:N0}", $"{resident:N0} ({used:N0})", $"{resident / document.Length:F2}");
         return (name, resident / document.Length);
     }
 
@@ -138,5 +138,5 @@ internal static class DocumentComparison
     /// <param name="Words">The request's text, in the syntax of <see cref="RequestBatch"/>.</param>
     /// <param name="Keys">Exclusive upper bound of the request's random numbers; with 0 each number is new.</param>
     /// <param name="Preparation">Commands before each turn, with semicolons between them.</param>
-    private sealed record Request(string Name, string Words, int Keys, string Preparation = "");
+    private sealed record MeasuredRequest(string Name, string Words, int Keys, string Preparation = "");
 }

@@ -18,7 +18,7 @@ internal sealed record DocumentOptions(string AkkaKvProgram, int Rounds, TimeSpa
     /// <exception cref="FormatException">An argument is unknown or lacks its value.</exception>
     public static DocumentOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
         var options = new DocumentOptions(
             arguments.Text("--akkakv", SideBySideOptions.BuiltProgram), arguments.Number("--rounds", quick ? 1 : 21, max: 1000),

@@ -102,7 +102,7 @@ internal sealed class FailoverTrials : IDisposable
     {
         Await("the topology", () => ReplicasOnline() == 2);
         using var writer = new RouterWriter(_options.BasePort);
-        GapTable.WriteHeader();
+        WriteGapTable.WriteHeader();
         foreach (var kind in _options.Kinds)
         {
             var trials = new List<(double GapMs, string Phases)>();
@@ -111,10 +111,10 @@ internal sealed class FailoverTrials : IDisposable
                 trials.Add(Replace(kind, writer));
             }
 
-            GapTable.WriteLine(kind, "AkkaKv", trials);
+            WriteGapTable.WriteLine(kind, "AkkaKv", trials);
             if (kind == FailoverKind.Kill)
             {
-                (_options.IsAsynchronous ? Goal.AsynchronousFailover : Goal.QuorumFailover).Record(Estimate.Of(trials.Select(trial => trial.GapMs)).Median);
+                (_options.IsAsynchronous ? PerformanceGoal.AsynchronousFailover : PerformanceGoal.QuorumFailover).Record(Estimate.Of(trials.Select(trial => trial.GapMs)).Median);
             }
         }
 

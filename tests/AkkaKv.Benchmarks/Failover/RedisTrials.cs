@@ -54,7 +54,7 @@ internal sealed class RedisTrials : IDisposable
     {
         using var redis = new RedisTrials(options.BasePort + 100, network);
         Console.WriteLine();
-        GapTable.WriteHeader();
+        WriteGapTable.WriteHeader();
         foreach (var kind in options.Kinds.Where(kind => kind is FailoverKind.Kill or FailoverKind.Stop or FailoverKind.Cut))
         {
             var trials = new List<(double, string)>();
@@ -63,7 +63,7 @@ internal sealed class RedisTrials : IDisposable
                 trials.Add((redis.Replace(kind), ""));
             }
 
-            GapTable.WriteLine(kind, "Redis Sentinel", trials);
+            WriteGapTable.WriteLine(kind, "Redis Sentinel", trials);
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed record FootprintOptions(string AkkaKvProgram, TimeSpan Time, int
     /// <exception cref="FormatException">An argument is unknown or lacks its value.</exception>
     public static FootprintOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
         var options = new FootprintOptions(
             arguments.Text("--akkakv", SideBySideOptions.BuiltProgram), TimeSpan.FromSeconds(arguments.Number("--seconds", quick ? 2 : 15, max: 3600)),

@@ -24,7 +24,7 @@ internal static class GcPauseProbe
 
         Console.WriteLine($"{options.Keys:N0} keys are filled, and then {Connections} connections run for {options.Time.TotalSeconds} s. "
             + $"The quorum's nodes write append-only files and take turns at BGSAVE.");
-        Markdown.Header("", "thousand commands/s", "snapshots", "collections", "all pauses, ms", "longest pause, ms");
+        MarkdownTable.Header("", "thousand commands/s", "snapshots", "collections", "all pauses, ms", "longest pause, ms");
         var longest = new List<(string, double)>();
         using (var node = ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="))
         {
@@ -37,7 +37,7 @@ internal static class GcPauseProbe
             longest.AddRange(Measure([("quorum's master", port), ("first replica", port + 1), ("second replica", port + 2)], options));
         }
 
-        Goal.Pause.Record(longest);
+        PerformanceGoal.Pause.Record(longest);
         return 0;
     }
 
@@ -52,7 +52,7 @@ internal static class GcPauseProbe
             connection.Call("CONFIG RESETSTAT");
         }
 
-        Counters[] before = [.. nodes.Select(node => Counters.Of(node.Port))];
+        GcCounters[] before = [.. nodes.Select(node => GcCounters.Of(node.Port))];
         LoadGenerator.Fill(nodes[0].Port, RateTest.Set, options.Keys);
         var (clock, commands, snapshots) = (Stopwatch.StartNew(), 0L, new int[nodes.Length]);
         for (var step = 0; clock.Elapsed < options.Time; step++)
@@ -68,11 +68,11 @@ internal static class GcPauseProbe
                 Step).Requests;
         }
 
-        var (rate, longest) = (Markdown.Number(commands / clock.Elapsed.TotalMilliseconds), new List<(string, double)>());
+        var (rate, longest) = (MarkdownTable.Number(commands / clock.Elapsed.TotalMilliseconds), new List<(string, double)>());
         foreach (var (index, (name, port)) in nodes.Index())
         {
-            var after = Counters.Of(port);
-            Markdown.Row(
+            var after = GcCounters.Of(port);
+            MarkdownTable.Row(
                 name, index == 0 ? rate : "", $"{snapshots[index]}", $"{after.Collections - before[index].Collections}",
                 $"{after.TotalMs - before[index].TotalMs:F1}", $"{after.LongestMs:F1}");
             longest.Add((name, after.LongestMs));
@@ -95,12 +95,12 @@ internal static class GcPauseProbe
         }
     }
 
-    private sealed record Counters(long Collections, double TotalMs, double LongestMs)
+    private sealed record GcCounters(long Collections, double TotalMs, double LongestMs)
     {
-        public static Counters Of(int port)
+        public static GcCounters Of(int port)
         {
             using var connection = new RespConnection(port);
-            return new Counters(Field("gc_collections"), Field("gc_pause_total_usec") / 1000.0, Field("gc_pause_max_usec") / 1000.0);
+            return new GcCounters(Field("gc_collections"), Field("gc_pause_total_usec") / 1000.0, Field("gc_pause_max_usec") / 1000.0);
 
             long Field(string name) => connection.InfoNumber("stats", name) ?? throw new InvalidOperationException($"INFO lacks {name}.");
         }

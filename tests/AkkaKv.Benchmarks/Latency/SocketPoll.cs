@@ -8,16 +8,16 @@ internal sealed unsafe partial class SocketPoll
 {
     private const short CanRead = 1;
 
-    private readonly Poll[] _polls;
+    private readonly PollDescriptor[] _polls;
 
     /// <param name="sockets">The sockets to poll. They must outlive the poller.</param>
     public SocketPoll(IEnumerable<Socket> sockets) =>
-        _polls = [.. sockets.Select(socket => new Poll { Handle = (int)socket.Handle, Wanted = CanRead })];
+        _polls = [.. sockets.Select(socket => new PollDescriptor { Handle = (int)socket.Handle, Wanted = CanRead })];
 
     /// <summary>Polls the sockets; false if none is readable.</summary>
     public bool Refresh()
     {
-        fixed (Poll* polls = _polls)
+        fixed (PollDescriptor* polls = _polls)
         {
             return Ask(polls, (nuint)_polls.Length, 0) > 0;
         }
@@ -27,9 +27,9 @@ internal sealed unsafe partial class SocketPoll
     public bool IsReadable(int number) => _polls[number].Seen != 0;
 
     [LibraryImport("libc", EntryPoint = "poll")]
-    private static partial int Ask(Poll* polls, nuint count, int timeoutMs);
+    private static partial int Ask(PollDescriptor* polls, nuint count, int timeoutMs);
 
-    private struct Poll
+    private struct PollDescriptor
     {
         public int Handle;
         public short Wanted;

@@ -31,7 +31,7 @@ internal static class QuorumComparison
             return 0;
         }
 
-        List<Figures> quorum = [], asynchronous = [], redis = [];
+        List<QuorumMeasurement> quorum = [], asynchronous = [], redis = [];
         for (var round = 0; round < options.Rounds; round++)
         {
             quorum.AddRange(MeasureLocal(options));
@@ -43,24 +43,24 @@ internal static class QuorumComparison
         }
 
         Console.WriteLine($"Requests a second / µs of processor time for one on all three nodes; medians of {options.Rounds * Parts} samples.");
-        Markdown.Header("", "quorum of three", "asynchronous", "rate, quorum / asynchronous", "redis-server, WAIT 1 behind each SET");
+        MarkdownTable.Header("", "quorum of three", "asynchronous", "rate, quorum / asynchronous", "redis-server, WAIT 1 behind each SET");
         for (var row = 0; row < Rows.Length; row++)
         {
             var (with, without) = (Median(quorum, row), Median(asynchronous, row));
-            Markdown.Row(Rows[row].Name, Show(with), Show(without), $"{with.Rate / without.Rate:F2}", redis.Count > 0 ? Show(Median(redis, row)) : "–");
+            MarkdownTable.Row(Rows[row].Name, Show(with), Show(without), $"{with.Rate / without.Rate:F2}", redis.Count > 0 ? Show(Median(redis, row)) : "–");
         }
 
-        Goal.QuorumWrite.Record(Median(quorum, Rows.Length - 1).ProcessorMicroseconds);
+        PerformanceGoal.QuorumWrite.Record(Median(quorum, Rows.Length - 1).ProcessorMicroseconds);
         return 0;
     }
 
-    private static List<Figures> MeasureLocal(QuorumOptions options, params string[] sets)
+    private static List<QuorumMeasurement> MeasureLocal(QuorumOptions options, params string[] sets)
     {
         using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, sets);
         return Measure(topology.MasterPort(0), options, behindSet: "", () => topology.ProcessorTime("master") + topology.ProcessorTime("replica"));
     }
 
-    private static List<Figures> MeasureRedis(QuorumOptions options)
+    private static List<QuorumMeasurement> MeasureRedis(QuorumOptions options)
     {
         using var master = ServerProcess.StartRedis("--repl-diskless-sync-delay", "0");
         using var first = ServerProcess.StartRedis("--replicaof", $"127.0.0.1 {master.Port}");
@@ -69,7 +69,7 @@ internal static class QuorumComparison
             () => master.ProcessorTime + first.ProcessorTime + second.ProcessorTime);
     }
 
-    private static List<Figures> Measure(int port, QuorumOptions options, string behindSet, Func<TimeSpan> processorTime)
+    private static List<QuorumMeasurement> Measure(int port, QuorumOptions options, string behindSet, Func<TimeSpan> processorTime)
     {
         AwaitReplicas(port);
         LoadGenerator.Fill(port, RateTest.Set, Keys);
@@ -80,7 +80,7 @@ internal static class QuorumComparison
             single.Run(new RequestBatch(RateTest.Set, 1, Keys), options.WarmUp);
         }
 
-        var figures = new List<Figures>();
+        var figures = new List<QuorumMeasurement>();
         foreach (var (row, (_, request, clients, pipeline)) in Rows.Index())
         {
             using var generator = new LoadGenerator(port, clients);
@@ -90,20 +90,20 @@ internal static class QuorumComparison
             {
                 var before = processorTime();
                 var result = generator.Run(batch, TimeSpan.FromSeconds(options.Seconds) / Parts);
-                figures.Add(new Figures(row, result.Rate, (processorTime() - before).TotalMicroseconds / result.Requests));
+                figures.Add(new QuorumMeasurement(row, result.Rate, (processorTime() - before).TotalMicroseconds / result.Requests));
             }
         }
 
         return figures;
     }
 
-    private static Figures Median(List<Figures> all, int row)
+    private static QuorumMeasurement Median(List<QuorumMeasurement> all, int row)
     {
         var parts = all.FindAll(part => part.Row == row);
-        return new Figures(row, Estimate.Of(parts.Select(part => part.Rate)).Median, Estimate.Of(parts.Select(part => part.ProcessorMicroseconds)).Median);
+        return new QuorumMeasurement(row, Estimate.Of(parts.Select(part => part.Rate)).Median, Estimate.Of(parts.Select(part => part.ProcessorMicroseconds)).Median);
     }
 
-    private static string Show(Figures figures) => $"{figures.Rate:N0} / {Markdown.Number(figures.ProcessorMicroseconds)}";
+    private static string Show(QuorumMeasurement figures) => $"{figures.Rate:N0} / {MarkdownTable.Number(figures.ProcessorMicroseconds)}";
 
     private static void AwaitReplicas(int port)
     {
@@ -131,5 +131,5 @@ internal static class QuorumComparison
         }
     }
 
-    private sealed record Figures(int Row, double Rate, double ProcessorMicroseconds);
+    private sealed record QuorumMeasurement(int Row, double Rate, double ProcessorMicroseconds);
 }

@@ -39,7 +39,7 @@ internal sealed class ComparedServer : IDisposable
     public ComparedServer(ComparisonRole side, ServerProcess server, SideBySideOptions options)
     {
         (Side, _server, _options) = (side, server, options);
-        Name = side switch { ComparisonRole.Before => "before", ComparisonRole.Floor => "floor", _ => Peers.Describe(server) };
+        Name = side switch { ComparisonRole.Before => "before", ComparisonRole.Floor => "floor", _ => PeerServerPrograms.Describe(server) };
         server.Freeze(true);
     }
 
@@ -54,7 +54,7 @@ internal sealed class ComparedServer : IDisposable
     private int Keys => Math.Min(_options.Keys, Test.KeysMax);
 
     /// <summary>The keys or elements at the start of a turn. Pops must not run out.</summary>
-    private long Stock => Test.Effect == DataEffect.Shrinks ? Math.Max(Keys, 10L * Math.Max(2 * _options.Requests, _options.Pipelines.Append(16).Max())) : Keys;
+    private long Stock => Test.Effect == DataSetSizeEffect.Shrinks ? Math.Max(Keys, 10L * Math.Max(2 * _options.Requests, _options.Pipelines.Append(16).Max())) : Keys;
 
     /// <summary>Fills the data set and warms the server up. Returns why it cannot take part in this test, or null.</summary>
     public string? Prepare(RateTest test) => InTurn(test, () =>
@@ -65,7 +65,7 @@ internal sealed class ComparedServer : IDisposable
             return "not served";
         }
 
-        if (_test is not { Effect: DataEffect.None } || test.Effect != DataEffect.None || _test.Fill != test.Fill)
+        if (_test is not { Effect: DataSetSizeEffect.None } || test.Effect != DataSetSizeEffect.None || _test.Fill != test.Fill)
         {
             connection.Call("FLUSHALL SYNC");
             _added = _removed = 0;
@@ -90,11 +90,11 @@ internal sealed class ComparedServer : IDisposable
     });
 
     /// <summary>Measures one round of the prepared test.</summary>
-    public Sample Measure(int pipeline) => InTurn(Test, () =>
+    public RoundMeasurement Measure(int pipeline) => InTurn(Test, () =>
     {
         var batch = Batch(pipeline);
         RestoreData();
-        Run(_generator!, batch, LeadIn, Test.Effect == DataEffect.Shrinks ? Stock / 5 : long.MaxValue);
+        Run(_generator!, batch, LeadIn, Test.Effect == DataSetSizeEffect.Shrinks ? Stock / 5 : long.MaxValue);
         return _options.Requests == 0
             ? Run(_generator!, batch, _options.RoundTime)
             : Run(_generator!, batch, TimeSpan.MaxValue, (pipeline == 1 ? 1L : 10L) * _options.Requests / Test.Weight);
@@ -155,7 +155,7 @@ internal sealed class ComparedServer : IDisposable
     private void RestoreData()
     {
         var missing = Stock - (_added - _removed);
-        if (Test.Effect == DataEffect.Grows)
+        if (Test.Effect == DataSetSizeEffect.Grows)
         {
             using var connection = new RespConnection(_server.Port);
             connection.Call("DEL", Test.Request.Split(' ')[1]);
@@ -168,9 +168,9 @@ internal sealed class ComparedServer : IDisposable
         _added += missing;
     }
 
-    private Sample Run(LoadGenerator generator, RequestBatch batch, TimeSpan time, long requestsMax = long.MaxValue)
+    private RoundMeasurement Run(LoadGenerator generator, RequestBatch batch, TimeSpan time, long requestsMax = long.MaxValue)
     {
-        var shrinks = Test.Effect == DataEffect.Shrinks;
+        var shrinks = Test.Effect == DataSetSizeEffect.Shrinks;
         var before = SettledProcessorTime();
         var result = generator.Run(batch, time, shrinks ? Math.Min(requestsMax, _added - _removed) : requestsMax);
         var used = SettledProcessorTime() - before;
@@ -179,7 +179,7 @@ internal sealed class ComparedServer : IDisposable
             _removed += result.Requests;
         }
 
-        return new Sample(
+        return new RoundMeasurement(
             result.Seconds, result.Rate, used.TotalMicroseconds / result.Requests, result.GeneratorLoad,
             result.Latencies.Percentile(0.5) / 1e6, result.Latencies.Percentile(0.99) / 1e6, result.Latencies.Max / 1e6);
     }

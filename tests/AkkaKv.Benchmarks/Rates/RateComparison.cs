@@ -16,7 +16,7 @@ internal static class RateComparison
             return 0;
         }
 
-        var (contenders, cases, leftOut) = (new List<ComparedServer>(), new List<RateCase>(), new List<string>());
+        var (contenders, cases, leftOut) = (new List<ComparedServer>(), new List<ThroughputCaseResult>(), new List<string>());
         var failures = new List<string>();
         try
         {
@@ -58,15 +58,15 @@ internal static class RateComparison
         return failures.Count == 0 ? 0 : 1;
     }
 
-    private static void RecordGoals(List<RateCase> cases)
+    private static void RecordGoals(List<ThroughputCaseResult> cases)
     {
-        Goal.RequestTime.Record(At(1, one => one.ProcessorOver(ComparisonRole.Peer)));
-        Goal.RateAt16.Record(At(16, one => one.RateOver(ComparisonRole.Peer)));
-        Goal.RateAt64.Record(At(64, one => one.RateOver(ComparisonRole.Peer)));
-        Goal.RateOverGarnet.Record(cases.Where(one => one.Pipeline > 1)
+        PerformanceGoal.RequestTime.Record(At(1, one => one.ProcessorOver(ComparisonRole.Peer)));
+        PerformanceGoal.RateAt16.Record(At(16, one => one.RateOver(ComparisonRole.Peer)));
+        PerformanceGoal.RateAt64.Record(At(64, one => one.RateOver(ComparisonRole.Peer)));
+        PerformanceGoal.RateOverGarnet.Record(cases.Where(one => one.Pipeline > 1)
             .Select(one => ($"{one.Test.Name} -P {one.Pipeline}", one.RateOver(ComparisonRole.Garnet)?.Median ?? double.NaN)));
 
-        IEnumerable<(string, double)> At(int pipeline, Func<RateCase, Estimate?> ratio) =>
+        IEnumerable<(string, double)> At(int pipeline, Func<ThroughputCaseResult, Estimate?> ratio) =>
             cases.Where(one => one.Pipeline == pipeline).Select(one => (one.Test.Name, ratio(one)?.Median ?? double.NaN));
     }
 
@@ -74,8 +74,8 @@ internal static class RateComparison
     {
         if (options.AgainstItself)
         {
-            yield return (ComparisonRole.Ours, ServerProcess.StartPeer(Peers.Redis));
-            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(Peers.Redis));
+            yield return (ComparisonRole.Ours, ServerProcess.StartPeer(PeerServerPrograms.Redis));
+            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(PeerServerPrograms.Redis));
             yield break;
         }
 
@@ -85,17 +85,17 @@ internal static class RateComparison
             yield return (ComparisonRole.Before, ServerProcess.StartAkkaKv(options.Before, "akkakv.persistence.save="));
         }
 
-        if (options.Peers.Contains("redis") && Peers.IsAvailable(Peers.Redis))
+        if (options.Peers.Contains("redis") && PeerServerPrograms.IsAvailable(PeerServerPrograms.Redis))
         {
-            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(Peers.Redis));
+            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(PeerServerPrograms.Redis));
         }
 
-        if (options.Peers.Contains("valkey") && Peers.IsAvailable(Peers.Valkey))
+        if (options.Peers.Contains("valkey") && PeerServerPrograms.IsAvailable(PeerServerPrograms.Valkey))
         {
-            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(Peers.Valkey));
+            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(PeerServerPrograms.Valkey));
         }
 
-        if (options.Peers.Contains("garnet") && Peers.IsAvailable(options.Garnet))
+        if (options.Peers.Contains("garnet") && PeerServerPrograms.IsAvailable(options.Garnet))
         {
             yield return (ComparisonRole.Garnet, ServerProcess.StartGarnet(options.Garnet));
         }
@@ -124,10 +124,10 @@ internal static class RateComparison
         return ready;
     }
 
-    private static RateCase Measure(List<ComparedServer> contenders, RateTest test, int pipeline, int rounds)
+    private static ThroughputCaseResult Measure(List<ComparedServer> contenders, RateTest test, int pipeline, int rounds)
     {
-        Series[] all = [.. contenders.Select(contender => new Series(contender, []))];
-        Series[] order = [.. all];
+        ServerMeasurements[] all = [.. contenders.Select(contender => new ServerMeasurements(contender, []))];
+        ServerMeasurements[] order = [.. all];
         var compiledBefore = contenders.ToDictionary(contender => contender, contender => contender.CompilerTime);
         for (var round = 0; round < rounds; round++)
         {
@@ -148,6 +148,6 @@ internal static class RateComparison
             }
         }
 
-        return new RateCase(test, pipeline, all);
+        return new ThroughputCaseResult(test, pipeline, all);
     }
 }

@@ -3,11 +3,11 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks.Rates;
 
 /// <summary>The result of a comparison as Markdown, with a table for each pipeline depth.</summary>
-internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase> cases, SideBySideOptions options)
+internal sealed class RateTables(List<ComparedServer> contenders, List<ThroughputCaseResult> cases, SideBySideOptions options)
 {
     /// <summary>Formats a series as thousands of requests per second, and microseconds of processor time per request.</summary>
-    public static string Figures(Series series) =>
-        $"{Markdown.Number(series.Median(sample => sample.Rate) / 1000)}{(series.IsStarved ? "†" : "")} / "
+    public static string Figures(ServerMeasurements series) =>
+        $"{MarkdownTable.Number(series.Median(sample => sample.Rate) / 1000)}{(series.IsStarved ? "†" : "")} / "
             + $"{series.Median(sample => sample.ProcessorMicroseconds):F2}";
 
     public void Print()
@@ -17,7 +17,7 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase>
             Medians of {options.Rounds} rounds with {string.Join(" or ", options.Tests.Select(test => test.Connections).Distinct())} connections{(options.Tests.All(test => test.IsLarge) ? "" : $" over {options.Keys:N0} keys")}. Under each server: thousand requests a second / µs of processor time for one.
             {(options.SharesProcessors ? "The server and the load generator share all processors." : $"The load generator has one processor, and the server has {Environment.ProcessorCount - 1}.")}
             Ratios are ours divided by theirs, with {Estimate.Bounds(options.Rounds)}.
-            † The server was busy less than {Series.Saturated * 100:F0} % of the time, so the load generator or the machine limited its rate.
+            † The server was busy less than {ServerMeasurements.Saturated * 100:F0} % of the time, so the load generator or the machine limited its rate.
             """);
         if (!options.SharesProcessors && contenders.Any(contender => contender.Side == ComparisonRole.Garnet))
         {
@@ -27,12 +27,12 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase>
         var columns = RatioColumns().Where(column => cases.Any(one => column.Ratio(one) is not null)).ToArray();
         foreach (var depth in cases.GroupBy(one => one.Pipeline))
         {
-            Markdown.Header([$"-P {depth.Key}", .. contenders.Select(contender => contender.Name), .. columns.Select(column => column.Title)]);
+            MarkdownTable.Header([$"-P {depth.Key}", .. contenders.Select(contender => contender.Name), .. columns.Select(column => column.Title)]);
             foreach (var one in depth)
             {
                 var figures = contenders.Select(
                     contender => one.Series.FirstOrDefault(series => series.Server == contender) is { } found ? Figures(found) : "–");
-                Markdown.Row([one.Test.Name, .. figures, .. columns.Select(column => column.Ratio(one)?.ToString() ?? "–")]);
+                MarkdownTable.Row([one.Test.Name, .. figures, .. columns.Select(column => column.Ratio(one)?.ToString() ?? "–")]);
             }
         }
 
@@ -42,7 +42,7 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase>
         }
     }
 
-    private IEnumerable<(string Title, Func<RateCase, Estimate?> Ratio)> RatioColumns()
+    private IEnumerable<(string Title, Func<ThroughputCaseResult, Estimate?> Ratio)> RatioColumns()
     {
         yield return ("rate / before", one => one.RateOver(ComparisonRole.Before));
         yield return ("time / before", one => one.ProcessorOver(ComparisonRole.Before));
@@ -57,13 +57,13 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase>
 
     private void PrintDetails()
     {
-        Func<Sample, double>[] figures = [it => it.P50Ms, it => it.P99Ms, it => it.MaxMs, it => it.ServerLoad, it => it.GeneratorLoad];
-        Markdown.Header("", "server", "p50, ms", "p99, ms", "max, ms", "server's load", "generator's load");
+        Func<RoundMeasurement, double>[] figures = [it => it.P50Ms, it => it.P99Ms, it => it.MaxMs, it => it.ServerLoad, it => it.GeneratorLoad];
+        MarkdownTable.Header("", "server", "p50, ms", "p99, ms", "max, ms", "server's load", "generator's load");
         foreach (var one in cases)
         {
             foreach (var series in one.Series)
             {
-                Markdown.Row([$"{one.Test.Name} -P {one.Pipeline}", series.Server.Name, .. figures.Select(figure => $"{series.Median(figure):F2}")]);
+                MarkdownTable.Row([$"{one.Test.Name} -P {one.Pipeline}", series.Server.Name, .. figures.Select(figure => $"{series.Median(figure):F2}")]);
             }
         }
     }

@@ -4,7 +4,7 @@ using System.Text;
 namespace AkkaKv.Benchmarks.Rates;
 
 /// <summary>What a test's requests do to the size of the data set, which must be undone between rounds.</summary>
-internal enum DataEffect
+internal enum DataSetSizeEffect
 {
     None,
     Grows,
@@ -17,7 +17,7 @@ internal enum DataEffect
 /// <param name="Fill">The request that adds one key or element beforehand, so that fast and slow servers are measured on the same data.</param>
 /// <param name="Effect">What the measured request does to the data set.</param>
 /// <param name="Weight">The divisor of <c>--requests</c> for this test.</param>
-internal sealed record RateTest(string Name, string Request, string? Fill = null, DataEffect Effect = DataEffect.None, int Weight = 1)
+internal sealed record RateTest(string Name, string Request, string? Fill = null, DataSetSizeEffect Effect = DataSetSizeEffect.None, int Weight = 1)
 {
     public const string Script = "redis.call('SET', KEYS[1], ARGV[1]) return redis.call('GET', KEYS[1])";
 
@@ -39,17 +39,17 @@ internal sealed record RateTest(string Name, string Request, string? Fill = null
         new("EVALSHA", $"EVALSHA {Convert.ToHexStringLower(SHA1.HashData(Encoding.ASCII.GetBytes(Script)))} 1 key:# {Value}", Set, Weight: 2),
         new("PING", "PING"),
         new("INCR", "INCR counter:#", "INCR counter:#"),
-        new("LPUSH", $"LPUSH mylist {Value}", Effect: DataEffect.Grows),
-        new("RPUSH", $"RPUSH mylist {Value}", Effect: DataEffect.Grows),
+        new("LPUSH", $"LPUSH mylist {Value}", Effect: DataSetSizeEffect.Grows),
+        new("RPUSH", $"RPUSH mylist {Value}", Effect: DataSetSizeEffect.Grows),
         new("LRANGE_100", "LRANGE mylist 0 99", $"RPUSH mylist {Value}", Weight: 6),
-        new("LPOP", "LPOP mylist", $"RPUSH mylist {Value}", DataEffect.Shrinks),
-        new("RPOP", "RPOP mylist", $"RPUSH mylist {Value}", DataEffect.Shrinks),
+        new("LPOP", "LPOP mylist", $"RPUSH mylist {Value}", DataSetSizeEffect.Shrinks),
+        new("RPOP", "RPOP mylist", $"RPUSH mylist {Value}", DataSetSizeEffect.Shrinks),
         new("SADD", "SADD myset element:#", "SADD myset element:#"),
-        new("SPOP", "SPOP myset", "SADD myset element:#", DataEffect.Shrinks),
+        new("SPOP", "SPOP myset", "SADD myset element:#", DataSetSizeEffect.Shrinks),
         new("HSET", $"HSET myhash element:# {Value}", $"HSET myhash element:# {Value}"),
         new("ZADD", "ZADD myzset # element:#", "ZADD myzset # element:#"),
-        new("ZPOPMIN", "ZPOPMIN myzset", "ZADD myzset # element:#", DataEffect.Shrinks),
-        new("XADD", $"XADD mystream * myfield {Value}", Effect: DataEffect.Grows),
+        new("ZPOPMIN", "ZPOPMIN myzset", "ZADD myzset # element:#", DataSetSizeEffect.Shrinks),
+        new("XADD", $"XADD mystream * myfield {Value}", Effect: DataSetSizeEffect.Grows),
     ];
 
     /// <summary>SET and GET of larger values, from ten connections.</summary>

@@ -23,7 +23,7 @@ internal sealed record ReplicationOptions
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static ReplicationOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
         var options = new ReplicationOptions
         {

@@ -3,7 +3,7 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks.Report;
 
 /// <summary>Options of the benchmark report; see <see cref="Usage"/>.</summary>
-internal sealed record ReportOptions(string AkkaKvProgram, string Output, Section[] Sections, bool MeasuresAgain, bool IsSmoke)
+internal sealed record ReportOptions(string AkkaKvProgram, string Output, ReportSection[] Sections, bool MeasuresAgain, bool IsSmoke)
 {
     public const string Usage =
         """
@@ -20,14 +20,14 @@ internal sealed record ReportOptions(string AkkaKvProgram, string Output, Sectio
     /// <exception cref="FormatException">An argument is unknown or lacks its value, or the program is missing.</exception>
     public static ReportOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
-        var names = arguments.Choices("--sections", [.. Section.All.Select(section => section.Name)]);
+        var names = arguments.Choices("--sections", [.. ReportSection.All.Select(section => section.Name)]);
         var program = arguments.Text("--akkakv", "artifacts/akkakv/akkakv");
         var options = new ReportOptions(
-            Peers.Find(program) ?? throw arguments.Wrong($"{program} is not there; run `dotnet cake --target=Publish`, or name the program."),
+            PeerServerPrograms.Find(program) ?? throw arguments.Wrong($"{program} is not there; run `dotnet cake --target=Publish`, or name the program."),
             arguments.Text("--output", quick ? $"{KeptDirectory}/quick.md" : "docs/benchmarks.md"),
-            [.. names.Select(name => Section.All.Single(section => section.Name == name))], arguments.Flag("--again"), quick);
+            [.. names.Select(name => ReportSection.All.Single(section => section.Name == name))], arguments.Flag("--again"), quick);
         arguments.End();
         return options;
     }

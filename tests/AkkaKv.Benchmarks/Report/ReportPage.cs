@@ -21,7 +21,7 @@ internal sealed class ReportPage
         Setup =
             $"""
             - AkkaKv on {RuntimeInformation.FrameworkDescription}.
-            - Peers: {string.Join(", ", ((string[])[Peers.Redis, Peers.Valkey, Peers.Garnet]).Select(VersionOf))}. `redis-server` in a table is the first.
+            - Peers: {string.Join(", ", ((string[])[PeerServerPrograms.Redis, PeerServerPrograms.Valkey, PeerServerPrograms.Garnet]).Select(VersionOf))}. `redis-server` in a table is the first.
             - Machine: {Environment.ProcessorCount} processors ({ProcessorModel()}), which servers and clients share; Linux {Environment.OSVersion.Version.ToString(2)}.
             """;
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -37,11 +37,11 @@ internal sealed class ReportPage
     /// <summary>What is measured on which machine, as a Markdown list.</summary>
     public string Setup { get; }
 
-    public SectionResult? Kept(Section section) =>
+    public SectionResult? Kept(ReportSection section) =>
         File.Exists(FileOf(section)) ? JsonSerializer.Deserialize<SectionResult>(File.ReadAllText(FileOf(section))) : null;
 
     /// <summary>Stores a section's result, unless a failed result would replace a complete one.</summary>
-    public void Keep(Section section, SectionResult result)
+    public void Keep(ReportSection section, SectionResult result)
     {
         if (result.IsComplete || Kept(section) is not { IsComplete: true })
         {
@@ -52,11 +52,11 @@ internal sealed class ReportPage
     public void Write()
     {
         using var template = new StreamReader(typeof(ReportPage).Assembly.GetManifestResourceStream("page.md")!);
-        string[] goals = [.. Section.All.SelectMany(section => Kept(section)?.Goals ?? [])];
+        string[] goals = [.. ReportSection.All.SelectMany(section => Kept(section)?.Goals ?? [])];
         var page = new StringBuilder(template.ReadToEnd())
             .Replace("{{setup}}", Setup + (_options.IsSmoke ? "\n- **A trial at tiny sizes: the figures mean nothing.**" : ""))
-            .Replace("{{goals}}", string.Join('\n', Goal.All.Select(goal => goal.RowIn(goals))));
-        foreach (var section in Section.All)
+            .Replace("{{goals}}", string.Join('\n', PerformanceGoal.All.Select(goal => goal.RowIn(goals))));
+        foreach (var section in ReportSection.All)
         {
             page.Replace("{{" + section.Name + "}}", TextOf(section));
         }
@@ -66,22 +66,22 @@ internal sealed class ReportPage
 
     private static string VersionOf(string peer)
     {
-        if (Peers.Find(peer) is null)
+        if (PeerServerPrograms.Find(peer) is null)
         {
             return $"{peer} (not installed)";
         }
 
-        using var server = peer == Peers.Garnet ? ServerProcess.StartGarnet(peer) : ServerProcess.StartPeer(peer);
-        return Peers.Describe(server);
+        using var server = peer == PeerServerPrograms.Garnet ? ServerProcess.StartGarnet(peer) : ServerProcess.StartPeer(peer);
+        return PeerServerPrograms.Describe(server);
     }
 
     private static string ProcessorModel() =>
         File.ReadLines("/proc/cpuinfo").FirstOrDefault(line => line.StartsWith("model name", StringComparison.Ordinal))?.Split(':')[1].Trim()
         ?? RuntimeInformation.ProcessArchitecture.ToString();
 
-    private string TextOf(Section section) => Kept(section) is { } result
+    private string TextOf(ReportSection section) => Kept(section) is { } result
         ? $"`BENCH {result.Command}`{(result.IsComplete ? "" : " **did not finish.**")}\n\n{result.Output}".TrimEnd()
         : $"`BENCH {section.Command(_options.IsSmoke)}` was not run on this build.";
 
-    private string FileOf(Section section) => Path.Combine(_directory, $"{section.Name}.json");
+    private string FileOf(ReportSection section) => Path.Combine(_directory, $"{section.Name}.json");
 }

@@ -19,7 +19,7 @@ internal static class ReportRun
         var page = new ReportPage(options);
         Console.WriteLine(page.Setup);
         page.Write();
-        Section[] due = [.. options.Sections.Where(section => options.MeasuresAgain || page.Kept(section) is not { IsComplete: true })];
+        ReportSection[] due = [.. options.Sections.Where(section => options.MeasuresAgain || page.Kept(section) is not { IsComplete: true })];
         var (clock, missing) = (Stopwatch.StartNew(), due.ToList());
         foreach (var (index, section) in due.Index())
         {

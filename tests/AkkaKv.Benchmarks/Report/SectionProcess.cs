@@ -13,17 +13,17 @@ internal static class SectionProcess
 {
     private static readonly string[] RedisPrograms = ["redis-server", "redis-sentinel", "redis-cli", "redis-benchmark"];
 
-    public static SectionResult Run(Section section, ReportOptions options, CancellationToken interrupted)
+    public static SectionResult Run(ReportSection section, ReportOptions options, CancellationToken interrupted)
     {
         var scratch = Directory.CreateTempSubdirectory("akkakv-report-").FullName;
         var (command, goals) = (section.Command(options.IsSmoke), Path.Combine(scratch, "goals"));
         File.WriteAllText(goals, "");
         LinkRedis(scratch);
         var start = new ProcessStartInfo(
-            "setsid", [Processes.Self, .. command.Split(' ').Select(word => word == Section.Program ? options.AkkaKvProgram : word)])
+            "setsid", [ChildProcesses.Self, .. command.Split(' ').Select(word => word == ReportSection.Program ? options.AkkaKvProgram : word)])
         {
             RedirectStandardOutput = true,
-            Environment = { [Goal.FileVariable] = goals, ["TMPDIR"] = scratch, ["PATH"] = $"{scratch}:{Environment.GetEnvironmentVariable("PATH")}" },
+            Environment = { [PerformanceGoal.FileVariable] = goals, ["TMPDIR"] = scratch, ["PATH"] = $"{scratch}:{Environment.GetEnvironmentVariable("PATH")}" },
         };
         using var process = Process.Start(start)!;
         var output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
@@ -37,7 +37,7 @@ internal static class SectionProcess
             }
         }
 
-        Processes.KillGroup(process.Id);
+        ChildProcesses.KillGroup(process.Id);
         var text = output.Wait(TimeSpan.FromSeconds(10), CancellationToken.None) ? output.Result.Trim() : "";
         var result = new SectionResult(command, text, File.ReadAllLines(goals), process.ExitCode == 0 && text.Length > 0);
         Remove(scratch);
@@ -49,7 +49,7 @@ internal static class SectionProcess
     {
         foreach (var program in RedisPrograms)
         {
-            if (Peers.Find(program + Peers.RedisSuffix) is { } path)
+            if (PeerServerPrograms.Find(program + PeerServerPrograms.RedisSuffix) is { } path)
             {
                 File.CreateSymbolicLink(Path.Combine(directory, program), path);
             }

@@ -46,7 +46,7 @@ internal static class RouterComparison
                 + $"| {rates.First / 1000:F1} | {rates.Second / 1000:F1} | {rates.Ratio} |");
 
             // redis-benchmark takes a request count, so derive it from the previous run's rate and the wanted duration.
-            Func<Cost> WarmedUp(int port)
+            Func<RouterMeasurement> WarmedUp(int port)
             {
                 var rate = RedisBenchmark.Rate(port, test, pipeline, ProbeRequests * pipeline);
 
@@ -54,7 +54,7 @@ internal static class RouterComparison
                 Load();
                 return Load;
 
-                Cost Load()
+                RouterMeasurement Load()
                 {
                     var cost = Measure(topology, port, test, pipeline, (int)(rate * options.Seconds));
                     rate = cost.Rate;
@@ -66,15 +66,15 @@ internal static class RouterComparison
         return 0;
     }
 
-    private static Cost Measure(LocalProcesses topology, int port, BenchmarkTest test, int pipeline, int requests)
+    private static RouterMeasurement Measure(LocalProcesses topology, int port, BenchmarkTest test, int pipeline, int requests)
     {
         var (masterBefore, routerBefore) = (topology.Average("master", Microseconds), topology.Average("router", Microseconds));
         var rate = RedisBenchmark.Rate(port, test, pipeline, requests);
-        return new Cost(
+        return new RouterMeasurement(
             rate, (topology.Average("master", Microseconds) - masterBefore) / requests, (topology.Average("router", Microseconds) - routerBefore) / requests);
     }
 
     private static double Microseconds(Process process) => process.TotalProcessorTime.TotalMicroseconds;
 
-    private readonly record struct Cost(double Rate, double MasterMicroseconds, double RouterMicroseconds);
+    private readonly record struct RouterMeasurement(double Rate, double MasterMicroseconds, double RouterMicroseconds);
 }

@@ -18,7 +18,7 @@ internal sealed record RouterOptions(string AkkaKvProgram, int Rounds, int Secon
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static RouterOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
         var options = new RouterOptions(
             arguments.Text("--akkakv", SideBySideOptions.BuiltProgram), arguments.Number("--rounds", quick ? 1 : 7, max: 100),

@@ -17,7 +17,7 @@ internal sealed record SearchOptions(string AkkaKvProgram, int Count, int Rounds
     /// <exception cref="FormatException">An argument is unknown or lacks its value.</exception>
     public static SearchOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
         var options = new SearchOptions(
             arguments.Text("--akkakv", SideBySideOptions.BuiltProgram), arguments.Number("--count", quick ? 1000 : 100_000, max: 10_000_000),

@@ -31,7 +31,7 @@ internal static class SearchProbe
         MeasureStalls(large);
         MeasureQueries(small, large, options.Rounds);
 
-        Markdown.Header($"{small.Count:N0} documents", "without an index, µs", "with it, µs", "ratio");
+        MarkdownTable.Header($"{small.Count:N0} documents", "without an index, µs", "with it, µs", "ratio");
         Compare("HSET of three fields", plain, small, index => index.MeasureWrite(), options.Rounds);
         return 0;
     }
@@ -50,7 +50,7 @@ internal static class SearchProbe
             index.Call(request.Replace(" docs ", " warm ", StringComparison.Ordinal));
         }
 
-        Markdown.Header($"{index.Count:N0} documents", "ms", "longest PING meanwhile, ms");
+        MarkdownTable.Header($"{index.Count:N0} documents", "ms", "longest PING meanwhile, ms");
         List<(string, double)> stalls = [Stall("building the index", index.Build)];
         index.Call("FT.DROPINDEX warm DD");
         foreach (var (name, request) in LongQueries)
@@ -58,7 +58,7 @@ internal static class SearchProbe
             stalls.Add(Stall(name, () => index.Call(request)));
         }
 
-        Goal.QueryStall.Record(stalls);
+        PerformanceGoal.QueryStall.Record(stalls);
 
         (string, double) Stall(string name, Action work)
         {
@@ -66,15 +66,15 @@ internal static class SearchProbe
             var clock = Stopwatch.StartNew();
             work();
             var (workMs, longestMs) = (clock.Elapsed.TotalMilliseconds, probe.End());
-            Markdown.Row(name, Markdown.Number(workMs), Markdown.Number(longestMs));
+            MarkdownTable.Row(name, MarkdownTable.Number(workMs), MarkdownTable.Number(longestMs));
             return (name, longestMs);
         }
     }
 
     private static void MeasureQueries(SampleIndex small, SampleIndex large, int rounds)
     {
-        Markdown.Header("query", $"{small.Count:N0} documents, µs", $"{large.Count:N0} documents, µs", "ratio");
-        Goal.SelectiveQuery.Record(
+        MarkdownTable.Header("query", $"{small.Count:N0} documents, µs", $"{large.Count:N0} documents, µs", "ratio");
+        PerformanceGoal.SelectiveQuery.Record(
             [.. SelectiveQueries.Select(one => (one.Name, Compare(one.Name, small, large, index => index.MeasureQuery(one.Query), rounds)))]);
     }
 
@@ -85,8 +85,8 @@ internal static class SearchProbe
         second.Server.WarmUp(() => measure(second));
         var times = Enumerable.Range(0, rounds).Select(_ => (First: measure(first), Second: measure(second))).ToList();
         var ratio = Estimate.Of(times.Select(round => round.Second / round.First));
-        Markdown.Row(name, Markdown.Number(Estimate.Of(times.Select(round => round.First)).Median),
-            Markdown.Number(Estimate.Of(times.Select(round => round.Second)).Median), $"{ratio}");
+        MarkdownTable.Row(name, MarkdownTable.Number(Estimate.Of(times.Select(round => round.First)).Median),
+            MarkdownTable.Number(Estimate.Of(times.Select(round => round.Second)).Median), $"{ratio}");
         return ratio.Median;
     }
 }

@@ -3,7 +3,7 @@ namespace AkkaKv.Benchmarks.SideBySide;
 /// <summary>Figures of an AkkaKv node and of redis-server, any number of each, printed as medians with their ratio.</summary>
 internal sealed class ComparisonTable
 {
-    private readonly List<Row> _rows = [];
+    private readonly List<ComparisonRow> _rows = [];
 
     /// <summary>Adds a figure; rows are shown in the order in which they came first.</summary>
     /// <param name="what">The row's label, with its unit.</param>
@@ -14,7 +14,7 @@ internal sealed class ComparisonTable
         var row = _rows.Find(row => row.What == what);
         if (row is null)
         {
-            _rows.Add(row = new Row(what, [], []));
+            _rows.Add(row = new ComparisonRow(what, [], []));
         }
 
         (server.IsOurs ? row.Ours : row.Theirs).Add(value);
@@ -45,5 +45,5 @@ internal sealed class ComparisonTable
         return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
     }
 
-    private sealed record Row(string What, List<double> Theirs, List<double> Ours);
+    private sealed record ComparisonRow(string What, List<double> Theirs, List<double> Ours);
 }

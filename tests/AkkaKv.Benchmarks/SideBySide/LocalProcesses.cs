@@ -47,7 +47,7 @@ internal sealed class LocalProcesses : IDisposable
 
     /// <summary>The processor time of all processes that started in a role.</summary>
     public TimeSpan ProcessorTime(string role) =>
-        TimeSpan.FromSeconds(Average(role, process => Processes.ProcessorTime(process).TotalSeconds) * _children.Count(child => child.Role == role));
+        TimeSpan.FromSeconds(Average(role, process => ChildProcesses.ProcessorTime(process).TotalSeconds) * _children.Count(child => child.Role == role));
 
     /// <summary>The port of the node that starts as a shard's master; shards count from 0.</summary>
     public int MasterPort(int shard) => RouterPort + 1 + (shard * ShardOffset);

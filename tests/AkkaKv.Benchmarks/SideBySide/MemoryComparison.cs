@@ -18,7 +18,7 @@ internal static class MemoryComparison
     // Lets a server finish a rehash and free the old table.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromMilliseconds(500);
 
-    private static readonly Kind[] Kinds =
+    private static readonly MeasuredDataKind[] Kinds =
     [
         new("strings", $"keys of {Dataset.KeyLength} bytes with {Dataset.ValueLength}-byte values", (connection, count) => connection.FillNumbered(count)),
         new("expiring", "keys of 16 bytes with 16-byte values and a TTL", FillExpiring),
@@ -31,16 +31,16 @@ internal static class MemoryComparison
         Func<ServerProcess>[] starts =
         [
             () => ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="),
-            .. ((string[])[Peers.Redis, Peers.Valkey]).Where(Peers.IsAvailable).Select(peer => (Func<ServerProcess>)(() => ServerProcess.StartPeer(peer))),
+            .. ((string[])[PeerServerPrograms.Redis, PeerServerPrograms.Valkey]).Where(PeerServerPrograms.IsAvailable).Select(peer => (Func<ServerProcess>)(() => ServerProcess.StartPeer(peer))),
         ];
-        Markdown.Header(["resident bytes each (`used_memory`)", .. OnEach(starts, Peers.Describe), "resident, ours / best peer"]);
+        MarkdownTable.Header(["resident bytes each (`used_memory`)", .. OnEach(starts, PeerServerPrograms.Describe), "resident, ours / best peer"]);
         var ratios = new List<(string, double)>();
         foreach (var kind in Kinds.Where(kind => options.Kinds.Contains(kind.Name)))
         {
             ratios.Add((kind.Name, Show($"{options.Count:N0} {kind.What}", OnEach(starts, server => MeasureItems(server, kind, options.Count)))));
         }
 
-        Goal.BytesPerKey.Record(ratios);
+        PerformanceGoal.BytesPerKey.Record(ratios);
         if (options.Kinds.Contains("connections"))
         {
             foreach (var count in options.Connections)
@@ -62,11 +62,11 @@ internal static class MemoryComparison
     private static double Show(string what, BytesPerItem[] sizes)
     {
         var ratio = sizes.Length > 1 ? sizes[0].Resident / sizes[1..].Min(size => size.Resident) : double.NaN;
-        Markdown.Row([what, .. sizes.Select(size => $"{size.Resident:N1} ({size.Used:N1})"), double.IsFinite(ratio) ? $"{ratio:F2}" : "–"]);
+        MarkdownTable.Row([what, .. sizes.Select(size => $"{size.Resident:N1} ({size.Used:N1})"), double.IsFinite(ratio) ? $"{ratio:F2}" : "–"]);
         return ratio;
     }
 
-    private static BytesPerItem MeasureItems(ServerProcess server, Kind kind, int count)
+    private static BytesPerItem MeasureItems(ServerProcess server, MeasuredDataKind kind, int count)
     {
         using var connection = new RespConnection(server.Port);
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < WarmUpTime / (server.IsOurs ? 1 : 10);)
@@ -100,7 +100,7 @@ internal static class MemoryComparison
         connection.SendMany(count, (request, number) => request.Add("ZADD"u8).Add("zset").Add($"{random.Next()}").Add($"element:{number:D12}"));
     }
 
-    private sealed record Kind(string Name, string What, Action<RespConnection, int> Fill);
+    private sealed record MeasuredDataKind(string Name, string What, Action<RespConnection, int> Fill);
 }
 
 /// <summary>The memory that one stored item takes.</summary>

@@ -24,7 +24,7 @@ internal sealed record MemoryOptions
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static MemoryOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
         var options = new MemoryOptions
         {

@@ -20,7 +20,7 @@ internal sealed class ServerProcess : IDisposable
 
     private ServerProcess(string name, int port, string program, string directory, string[] arguments)
     {
-        if (Peers.Find(program) is null)
+        if (PeerServerPrograms.Find(program) is null)
         {
             Directory.Delete(directory);
             throw new InvalidOperationException(
@@ -45,10 +45,10 @@ internal sealed class ServerProcess : IDisposable
     public TimeSpan StartTime { get; private set; }
 
     /// <summary>Processor time that the server has used so far.</summary>
-    public TimeSpan ProcessorTime => Processes.ProcessorTime(_process);
+    public TimeSpan ProcessorTime => ChildProcesses.ProcessorTime(_process);
 
-    /// <summary>The processor time of the server's optimising JIT thread; see <see cref="Processes.CompilerTime"/>.</summary>
-    public TimeSpan CompilerTime => Processes.CompilerTime(_process.Id);
+    /// <summary>The processor time of the server's optimising JIT thread; see <see cref="ChildProcesses.CompilerTime"/>.</summary>
+    public TimeSpan CompilerTime => ChildProcesses.CompilerTime(_process.Id);
 
     /// <summary>Resident memory of the server, in bytes.</summary>
     public long ResidentBytes
@@ -78,14 +78,14 @@ internal sealed class ServerProcess : IDisposable
     public static ServerProcess StartGarnet(string program)
     {
         var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);
-        return new ServerProcess(Peers.Garnet, port, program, directory, ["--bind", "127.0.0.1", "--port", $"{port}"]);
+        return new ServerProcess(PeerServerPrograms.Garnet, port, program, directory, ["--bind", "127.0.0.1", "--port", $"{port}"]);
     }
 
     /// <summary>Starts a <see cref="Rates.NoOpServer"/>.</summary>
     public static ServerProcess StartFloor()
     {
         var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);
-        return new ServerProcess("floor", port, Processes.Self, directory, ["floor", $"{port}"]);
+        return new ServerProcess("floor", port, ChildProcesses.Self, directory, ["floor", $"{port}"]);
     }
 
     /// <summary>Starts a stand-alone AkkaKv data node.</summary>
@@ -109,7 +109,7 @@ internal sealed class ServerProcess : IDisposable
     }
 
     /// <summary>Freezes or resumes the process.</summary>
-    public void Freeze(bool isFrozen) => Processes.Freeze(_process.Id, isFrozen);
+    public void Freeze(bool isFrozen) => ChildProcesses.Freeze(_process.Id, isFrozen);
 
     /// <summary>Repeats some requests until .NET no longer optimizes their code.</summary>
     public void WarmUp(Action requests)

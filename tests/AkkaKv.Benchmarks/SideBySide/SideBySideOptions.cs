@@ -66,7 +66,7 @@ internal sealed record SideBySideOptions
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static SideBySideOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
         var options = new SideBySideOptions
         {
@@ -84,7 +84,7 @@ internal sealed record SideBySideOptions
                 .SelectMany(name => name == "large" ? RateTest.Large : [RateTest.Find(name) ?? throw arguments.Wrong($"'{name}' is no test.")])],
             Pipelines = arguments.Numbers("--pipelines", [1, 16, 64], max: 10_000),
             AgainstItself = arguments.Flag("--against-itself"),
-            Garnet = arguments.Text("--garnet", SideBySide.Peers.Garnet),
+            Garnet = arguments.Text("--garnet", SideBySide.PeerServerPrograms.Garnet),
         };
         var connections = arguments.Number("--connections", 0, max: 10_000);
         arguments.End();

@@ -18,7 +18,7 @@ internal sealed record StartOptions
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static StartOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
         var options = new StartOptions
         {

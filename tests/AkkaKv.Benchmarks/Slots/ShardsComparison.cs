@@ -50,7 +50,7 @@ internal static class ShardsComparison
         Console.WriteLine(
             $"Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; in brackets {Estimate.Bounds(options.Rounds)}.");
         var columns = hasRedis ? .. : ..^1;
-        Markdown.Header(new[] { "", "one master", $"{options.Shards} shards", "shards / one", "Redis Cluster / redis-server" }[columns]);
+        MarkdownTable.Header(new[] { "", "one master", $"{options.Shards} shards", "shards / one", "Redis Cluster / redis-server" }[columns]);
         var (bytesOfOne, bytesOfSeveral) = (BytesPerKey(one, options.Keys), BytesPerKey(several, options.Keys * options.Shards));
         Row($"bytes for each of {options.Keys:N0} keys at a master", $"{bytesOfOne:F1}", $"{bytesOfSeveral:F1}", $"{bytesOfSeveral / bytesOfOne:F2}", "");
         foreach (var (name, pipeline, requests, way) in Rows.Where(row => row.Way == ClientPath.Router || options.Keys >= KeysPerShard))
@@ -81,7 +81,7 @@ internal static class ShardsComparison
 
         return 0;
 
-        void Row(params string[] cells) => Markdown.Row(cells[columns]);
+        void Row(params string[] cells) => MarkdownTable.Row(cells[columns]);
     }
 
     private static BenchmarkTest With(BenchmarkTest test, params string[] arguments) => test with { Arguments = [.. arguments, .. test.Arguments] };

@@ -21,7 +21,7 @@ internal sealed record ShardsOptions(string AkkaKvProgram, int Shards, int Nodes
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static ShardsOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var options = new ShardsOptions(
             arguments.Text("--akkakv", SideBySideOptions.BuiltProgram), arguments.Number("--shards", 3, max: 128), arguments.Number("--nodes", 1, max: 10),
             arguments.Number("--rounds", arguments.Flag("--quick") ? 1 : 7, max: 100), arguments.Number("--base-port", 7400, max: 50_000),

@@ -13,8 +13,8 @@ internal static class SlotMoveComparison
 
     public static int Execute(SlotsOptions options)
     {
-        var ours = new List<Figures>();
-        var redis = new List<Figures>();
+        var ours = new List<SlotMoveMeasurement>();
+        var redis = new List<SlotMoveMeasurement>();
         for (var round = 0; round < options.Rounds; round++)
         {
             ours.Add(MeasureLocal(options));
@@ -41,7 +41,7 @@ internal static class SlotMoveComparison
         return 0;
     }
 
-    private static Figures MeasureLocal(SlotsOptions options)
+    private static SlotMoveMeasurement MeasureLocal(SlotsOptions options)
     {
         using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, "--shards", "3", "--replicas", "0");
         var (from, to) = (topology.MasterPort(0), topology.MasterPort(1));
@@ -58,7 +58,7 @@ internal static class SlotMoveComparison
         });
     }
 
-    private static Figures MeasureRedis(SlotsOptions options)
+    private static SlotMoveMeasurement MeasureRedis(SlotsOptions options)
     {
         using var cluster = new RedisCluster(3, options.BasePort);
         return Measure(options, cluster.Port(0), () =>
@@ -71,7 +71,7 @@ internal static class SlotMoveComparison
         });
     }
 
-    private static Figures Measure(SlotsOptions options, int port, Action move)
+    private static SlotMoveMeasurement Measure(SlotsOptions options, int port, Action move)
     {
         using (var filling = new RespConnection(port))
         {
@@ -96,14 +96,14 @@ internal static class SlotMoveComparison
         var time = Stopwatch.GetElapsedTime(began);
         Thread.Sleep(500);
         var (longest, p999) = during.Stop();
-        return new Figures(time.TotalSeconds, longest, p999, before);
+        return new SlotMoveMeasurement(time.TotalSeconds, longest, p999, before);
     }
 
     private static bool IsOwner(RespConnection connection, int port) =>
         connection.Call("CLUSTER NODES").Split('\n')
             .Any(line => line.Contains($":{port}@", StringComparison.Ordinal) && line.Contains(" 0-", StringComparison.Ordinal));
 
-    private static double Median(List<Figures> figures, Func<Figures, double> select) => figures.Select(select).Order().ElementAt(figures.Count / 2);
+    private static double Median(List<SlotMoveMeasurement> figures, Func<SlotMoveMeasurement, double> select) => figures.Select(select).Order().ElementAt(figures.Count / 2);
 
-    private sealed record Figures(double Seconds, double Longest, double P999, double LongestBefore);
+    private sealed record SlotMoveMeasurement(double Seconds, double Longest, double P999, double LongestBefore);
 }

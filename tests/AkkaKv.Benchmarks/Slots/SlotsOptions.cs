@@ -29,7 +29,7 @@ internal sealed record SlotsOptions
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static SlotsOptions Parse(ReadOnlySpan<string> given)
     {
-        var arguments = new ModeArguments(given, Usage);
+        var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
         var options = new SlotsOptions
         {

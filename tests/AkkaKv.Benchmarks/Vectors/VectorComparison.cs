@@ -18,7 +18,7 @@ internal static class VectorComparison
         var processors = new ProcessorSplit();
         var isFloat = options.Quantization.Equals("NOQUANT", StringComparison.OrdinalIgnoreCase);
         List<(string, double)> rateRatios = [], costRatios = [];
-        Markdown.Header($"{options.Count:N0} vectors, {options.Quantization}", "server", "build, seconds", "resident bytes each (`used_memory`)", "EF",
+        MarkdownTable.Header($"{options.Count:N0} vectors, {options.Quantization}", "server", "build, seconds", "resident bytes each (`used_memory`)", "EF",
             "recall@10", "queries a second");
         foreach (var dimensions in options.Dimensions)
         {
@@ -48,14 +48,14 @@ internal static class VectorComparison
                 .Select(_ => all.ToDictionary(contestant => contestant, contestant => contestant.MeasureRate())).ToList();
             foreach (var contestant in all)
             {
-                Markdown.Row([$"{dimensions} dimensions", .. contestant.Cells, Markdown.Number(Estimate.Of(rates.Select(round => round[contestant])).Median)]);
+                MarkdownTable.Row([$"{dimensions} dimensions", .. contestant.Cells, MarkdownTable.Number(Estimate.Of(rates.Select(round => round[contestant])).Median)]);
             }
 
             foreach (var contestant in ours)
             {
                 var (build, resident) = (contestant.BuildSeconds / redis.BuildSeconds, contestant.Resident / redis.Resident);
                 var rate = Estimate.Of(rates.Select(round => round[contestant] / round[redis]));
-                Markdown.Row($"{dimensions} dimensions", $"{contestant.Command} / Redis", $"{build:F2}", $"{resident:F2} ({contestant.Used / redis.Used:F2})",
+                MarkdownTable.Row($"{dimensions} dimensions", $"{contestant.Command} / Redis", $"{build:F2}", $"{resident:F2} ({contestant.Used / redis.Used:F2})",
                     "", "", $"{rate}");
                 rateRatios.Add(($"{contestant.Command}, {dimensions}", rate.Median));
                 costRatios.Add(($"time for {contestant.Command}, {dimensions}", build));
@@ -66,8 +66,8 @@ internal static class VectorComparison
             }
         }
 
-        (isFloat ? Goal.FloatRate : Goal.Q8Rate).Record(rateRatios);
-        (isFloat ? Goal.FloatCosts : Goal.Q8Costs).Record(costRatios);
+        (isFloat ? PerformanceGoal.FloatRate : PerformanceGoal.Q8Rate).Record(rateRatios);
+        (isFloat ? PerformanceGoal.FloatCosts : PerformanceGoal.Q8Costs).Record(costRatios);
         return 0;
 
         ServerProcess StartOurs() => ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save=");

@@ -54,7 +54,7 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
             return "needs the source tree, which is not above the tests' binaries";
         }
 
-        if (!File.Exists(Program) && Programs.WhyMissing(Program) is { } missing)
+        if (!File.Exists(Program) && InstalledPrograms.WhyMissing(Program) is { } missing)
         {
             return missing;
         }

@@ -18,7 +18,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
     private readonly List<ClusterCounter> _counters = [];
     private LocalCluster _cluster = null!;
 
-    private enum Change
+    private enum TopologyChange
     {
         Start,
         Move,
@@ -54,7 +54,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
         int round = 0;
         await GoThroughChangesAsync(async change =>
         {
-            bool isPlanned = change is Change.Move or Change.Handover;
+            bool isPlanned = change is TopologyChange.Move or TopologyChange.Handover;
             Task<string?> wrong = stackExchange.GoesOnAsync(Patience);
             string failures = string.Concat(await Task.WhenAll(programs.Select(async program =>
                 await ClientLibrary.GoOnAsync(program.Value, round, isPlanned ? "planned" : "crash", Patience) is { } failure
@@ -80,7 +80,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
             {
                 string incident = $"{counter.Name} in {way} mode, {change}: {text}";
                 output.WriteLine(incident);
-                Assert.False(isLoss || change is Change.Move or Change.Handover, incident);
+                Assert.False(isLoss || change is TopologyChange.Move or TopologyChange.Handover, incident);
             }
         })));
     }
@@ -100,23 +100,23 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
         }
     }
 
-    private async Task GoThroughChangesAsync(Func<Change, Task> check)
+    private async Task GoThroughChangesAsync(Func<TopologyChange, Task> check)
     {
-        await check(Change.Start);
+        await check(TopologyChange.Start);
 
         // Nearly every slot changes its shard, and no shard is ever empty.
         foreach ((string slots, int shard) in ((string, int)[])[("1-5460", 2), ("5462-10922", 3), ("10924-16383", 1)])
         {
             await AdministerAsync("move", $"127.0.0.1:{await MasterAsync(shard)}", slots);
-            await check(Change.Move);
+            await check(TopologyChange.Move);
         }
 
         await AdministerAsync("drain", $"127.0.0.1:{await MasterAsync(1)}");
-        await check(Change.Handover);
+        await check(TopologyChange.Handover);
         await KillInMoveAsync(from: 2, to: 1, firstSlot: 1, killed: 2);
-        await check(Change.Death);
+        await check(TopologyChange.Death);
         await KillInMoveAsync(from: 1, to: 3, firstSlot: 12_000, killed: 3);
-        await check(Change.Death);
+        await check(TopologyChange.Death);
     }
 
     private static async Task AdministerAsync(params string[] arguments)

@@ -89,7 +89,7 @@ public sealed class RedisFinderTests : IDisposable
         Assert.Equal(BackupFailureKind.Denied, (await Assert.ThrowsAsync<BackupException>(() => FindAsync(FinderAt(_port + 2)))).Failure);
 
         ClusterFinder Named(string name) =>
-            new(_loop, new ServerAccess { Address = new HostPort(Host, _port + 2), Password = "for-data", SentinelPassword = password, MasterName = name });
+            new(_loop, new ServerConnectionOptions { Address = new HostPort(Host, _port + 2), Password = "for-data", SentinelPassword = password, MasterName = name });
     }
 
     [RequiresProgram(Peer.Redis70Server)]
@@ -153,7 +153,7 @@ public sealed class RedisFinderTests : IDisposable
         Eventually.TrueAsync(
             $"'{text}' from {port}", async () => (await RespConnection.OnceAsync(port, command)).ToString().Contains(text, StringComparison.Ordinal));
 
-    private ClusterFinder FinderAt(int port) => new(_loop, new ServerAccess { Address = new HostPort(Host, port) });
+    private ClusterFinder FinderAt(int port) => new(_loop, new ServerConnectionOptions { Address = new HostPort(Host, port) });
 
     private Task<ClusterLayout> FindAsync(ClusterFinder finder) => _loop.RunAsync(() => finder.FindAsync(CancellationToken.None));
 

@@ -16,7 +16,7 @@ public sealed class RedisRecorderTests : IDisposable
     private const int Slot = 3300;
 
     private readonly JobEventLoop _loop = new(Machine.Real, new SilentLog());
-    private readonly CheckingWriter _archive = new();
+    private readonly ContractCheckingArchiveWriter _archive = new();
     private readonly CancellationTokenSource _stop = new();
     private Task _following = Task.CompletedTask;
 
@@ -125,7 +125,7 @@ public sealed class RedisRecorderTests : IDisposable
 
     private Task<RestorePoint> FollowAsync(int port)
     {
-        var access = new ServerAccess { Address = new HostPort("127.0.0.1", port) };
+        var access = new ServerConnectionOptions { Address = new HostPort("127.0.0.1", port) };
         _following = ReadAsync(() => new Recorder(_loop, new ClusterFinder(_loop, access), access, _archive, new(), new JobProgress()).FollowAsync(_stop.Token))
             .Unwrap();
         return AwaitPointAsync();

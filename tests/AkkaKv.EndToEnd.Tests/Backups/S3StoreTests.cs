@@ -52,7 +52,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
         byte[] read = await _loop.RunAsync(async () =>
         {
             using ArchiveWriter writer = await ArchiveWriter.OpenAsync(_loop, store, new ArchiveOptions { IsContinuous = true }, default);
-            using IBaseWriter upload = writer.BeginBase("shard", "id", 0);
+            using IBaseSnapshotWriter upload = writer.BeginBase("shard", "id", 0);
             await upload.WriteAsync(bytes.AsMemory(0, 20 << 20), default);
             server.Restart();
             await upload.WriteAsync(bytes.AsMemory(20 << 20), default);
@@ -103,7 +103,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
     {
         using S3Server server = await S3Server.StartAsync();
         using S3Store store = server.OpenStore(Url);
-        await StoreTasks.MapAsync(Enumerable.Range(0, 1_010), i => store.TryCreateAsync($"many/{i}", default, default));
+        await ConcurrentStoreCalls.MapAsync(Enumerable.Range(0, 1_010), i => store.TryCreateAsync($"many/{i}", default, default));
 
         Assert.Equal(1_010, (await store.ListAsync("many", default)).Files.Count);
         await store.DeleteFolderAsync("many", default);

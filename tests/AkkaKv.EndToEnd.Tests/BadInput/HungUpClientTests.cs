@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Tls;
 namespace AkkaKv.EndToEnd.Tests.BadInput;
 
 /// <summary>Clients that disconnect, or stop reading, while the node has replies or list elements for them.</summary>
-public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFixture<HungUpClientTests.Nodes>
+public sealed class HungUpClientTests(HungUpClientTests.TlsNodeFixture nodes) : IClassFixture<HungUpClientTests.TlsNodeFixture>
 {
     [Theory]
     [InlineData(false)]
@@ -17,7 +17,7 @@ public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFix
     [InlineData(true)]
     public async Task A_blocked_client_that_disconnects_consumes_no_element_with_portable_sockets(bool withTls)
     {
-        var portable = new Nodes { Environment = new Dictionary<string, string> { ["DOTNET_AKKAKV_PORTABLE_SOCKETS"] = "1" } };
+        var portable = new TlsNodeFixture { Environment = new Dictionary<string, string> { ["DOTNET_AKKAKV_PORTABLE_SOCKETS"] = "1" } };
         await portable.InitializeAsync();
         try
         {
@@ -45,7 +45,7 @@ public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFix
         Assert.Equal(value.Length, (await client.ReceiveAsync()).Integer);
     }
 
-    private static async Task HangUpAsync(Nodes nodes, bool withTls)
+    private static async Task HangUpAsync(TlsNodeFixture nodes, bool withTls)
     {
         for (var round = 0; round < 20; round++)
         {
@@ -109,13 +109,13 @@ public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFix
         Assert.Equal("ERR Protocol error: unauthenticated bulk length", (await stranger.ReceiveAsync()).Text);
     }
 
-    private static Task AwaitClientsAsync(Nodes nodes, string field) => Eventually.TrueAsync(
+    private static Task AwaitClientsAsync(TlsNodeFixture nodes, string field) => Eventually.TrueAsync(
         field, async () => (await nodes.CallAsync("INFO", "clients")).Text.Contains(field + "\r\n", StringComparison.Ordinal));
 
     private async Task<string> ListAsync(long id) => (await nodes.CallAsync("CLIENT", "LIST", "ID", $"{id}")).Text;
 
     /// <summary>A node with a port for TLS.</summary>
-    public sealed class Nodes : IAsyncLifetime
+    public sealed class TlsNodeFixture : IAsyncLifetime
     {
         private readonly TestAuthority _authority = new();
         private readonly int _tlsPort = FreePorts.Block(1);

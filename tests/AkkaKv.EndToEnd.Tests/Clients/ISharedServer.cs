@@ -11,7 +11,7 @@ public interface ISharedServer
 }
 
 /// <summary>Helpers for an <see cref="ISharedServer"/>.</summary>
-public static class SharedServers
+public static class SharedServerExtensions
 {
     /// <summary>Sends one request and asserts that it is not refused.</summary>
     public static async Task<RespValue> CallAsync(this ISharedServer server, params string[] request)

@@ -18,7 +18,7 @@ public static class NodeScripts
 
     /// <summary>The reason to skip tests that run scripts; null if node and the packages are there.</summary>
     public static string? WhyMissing() =>
-        Programs.WhyMissing("node") is { } program ? program
+        InstalledPrograms.WhyMissing("node") is { } program ? program
         : Folder is null ? "needs the source tree, which is not above the tests' binaries"
         : Packages.All(package => Directory.Exists(Path.Combine(Folder, "node_modules", package))) ? null
         : "needs the packages of node-clients; run 'npm ci' in tests/AkkaKv.EndToEnd.Tests/node-clients";

@@ -33,8 +33,8 @@ public sealed partial class BlockingDifferentialTests
         using RealRedis redis = new(peer);
         using ReplicationTap tap = new(redis);
         using TestNode node = new(new ServerSettings { RedisVersion = peer.Version });
-        using RedisSide theirs = new(redis);
-        OurSide ours = new(node);
+        using RedisClients theirs = new(redis);
+        EngineClients ours = new(node);
         var random = new Random(seed);
         var generator = new BlockingGenerator(random);
         List<string> told = [];
@@ -89,7 +89,7 @@ public sealed partial class BlockingDifferentialTests
     private static IEnumerable<string> Comparable(Peer peer, List<Request> stream)
     {
         string database = "";
-        foreach (string command in GroupPositions.Without(stream).Select(request => string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString))))
+        foreach (string command in GroupSetIdFilter.Without(stream).Select(request => string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString))))
         {
             if (peer != Peer.Redis70 && command.StartsWith("SELECT ", StringComparison.Ordinal))
             {
@@ -138,12 +138,12 @@ public sealed partial class BlockingDifferentialTests
         return line.Split(' ');
     }
 
-    private sealed class OurSide
+    private sealed class EngineClients
     {
         private readonly TestClient[] _clients;
         private readonly long[] _ids;
 
-        public OurSide(TestNode node)
+        public EngineClients(TestNode node)
         {
             _clients = [.. Enumerable.Range(0, Clients).Select(_ => node.Connect())];
             _ids = [.. _clients.Select(client => client.Session.Id)];
@@ -160,7 +160,7 @@ public sealed partial class BlockingDifferentialTests
         }
     }
 
-    private sealed class RedisSide : IDisposable
+    private sealed class RedisClients : IDisposable
     {
         private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
 
@@ -168,7 +168,7 @@ public sealed partial class BlockingDifferentialTests
         private readonly RawConnection[] _connections;
         private readonly long[] _ids;
 
-        public RedisSide(RealRedis redis)
+        public RedisClients(RealRedis redis)
         {
             _control = redis.Connect();
             _connections = [.. Enumerable.Range(0, Clients).Select(_ => redis.Connect())];

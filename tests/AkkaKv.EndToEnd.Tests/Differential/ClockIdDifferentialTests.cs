@@ -40,7 +40,7 @@ public sealed partial class ClockIdDifferentialTests
             }
         }
 
-        Assert.Equal(GroupPositions.Without(theirStream).Select(theirIds.Apply), GroupPositions.Without(engine.Propagated()).Select(ourIds.Apply));
+        Assert.Equal(GroupSetIdFilter.Without(theirStream).Select(theirIds.Apply), GroupSetIdFilter.Without(engine.Propagated()).Select(ourIds.Apply));
     }
 
     private static string Line(Random random)

@@ -55,7 +55,7 @@ internal sealed class DifferentialRun : IDisposable
         connection.Execute([Request.Of("DISCARD")]);
         List<Request> stream = _tap.ReadUntil(_control, end);
         return difference ?? (_redis.Peer == Peer.Redis70
-            ? PropagatedCommands.Difference(PortableForms.Of(stream), engine.Propagated())
+            ? PropagatedCommands.Difference(PortableCommandRewriter.Of(stream), engine.Propagated())
             : ReplayDifference(engine, stream, "the peer's") ?? ReplayDifference(engine, engine.Propagated(), "our"));
     }
 

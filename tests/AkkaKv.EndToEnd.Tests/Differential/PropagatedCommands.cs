@@ -39,8 +39,8 @@ internal static class PropagatedCommands
     /// <remarks>The keys that one command finds expired are deleted in the order of the hash table, which differs.</remarks>
     public static string? Difference(List<Request> expected, List<Request> actual)
     {
-        List<Request> left = SortDeletions(GroupPositions.Without(expected));
-        List<Request> right = SortDeletions(GroupPositions.Without(actual));
+        List<Request> left = SortDeletions(GroupSetIdFilter.Without(expected));
+        List<Request> right = SortDeletions(GroupSetIdFilter.Without(actual));
         for (int i = 0; i < Math.Max(left.Count, right.Count); i++)
         {
             if (i >= left.Count || i >= right.Count || !Same(left[i], right[i]))

@@ -26,8 +26,8 @@ public sealed class TrackingDifferentialTests
     {
         using RealRedis redis = new();
         using TestNode node = new();
-        using RedisSide theirs = new(redis);
-        OurSide ours = new(node);
+        using RedisClients theirs = new(redis);
+        EngineClients ours = new(node);
         var random = new Random(seed);
         var told = new List<string>();
         foreach ((int client, string line) in Prologue().Concat(Enumerable.Range(0, CommandsPerSeed).Select(_ => (random.Next(Clients), RandomLine(random)))))
@@ -85,12 +85,12 @@ public sealed class TrackingDifferentialTests
     private static string[] Words(string line, long[] ids) =>
         [.. line.Split(' ').Select(word => word == "{2}" ? $"{ids[2]}" : word)];
 
-    private sealed class OurSide
+    private sealed class EngineClients
     {
         private readonly TestClient[] _clients;
         private readonly long[] _ids;
 
-        public OurSide(TestNode node)
+        public EngineClients(TestNode node)
         {
             _clients = [.. Enumerable.Range(0, Clients).Select(_ => node.Connect())];
             _ids = [.. _clients.Select(client => client.Session.Id)];
@@ -109,12 +109,12 @@ public sealed class TrackingDifferentialTests
         }
     }
 
-    private sealed class RedisSide : IDisposable
+    private sealed class RedisClients : IDisposable
     {
         private readonly RawConnection[] _connections;
         private readonly long[] _ids;
 
-        public RedisSide(RealRedis redis)
+        public RedisClients(RealRedis redis)
         {
             _connections = [.. Enumerable.Range(0, Clients).Select(_ => redis.Connect())];
             _ids = [.. _connections.Select(

@@ -67,7 +67,7 @@ public sealed class ClusterLinks : IDisposable
         try
         {
             near.NoDelay = true;
-            byte[] greeting = await Frames.ReadAsync(near.GetStream(), GreetingLengthMax, CancellationToken.None).ConfigureAwait(false);
+            byte[] greeting = await LengthPrefixedFrames.ReadAsync(near.GetStream(), GreetingLengthMax, CancellationToken.None).ConfigureAwait(false);
             NodeHandshake.Decode(greeting, out string caller, out _);
             int callerPort = Address.Parse(caller).Port!.Value;
             lock (_gate)
@@ -81,7 +81,7 @@ public sealed class ClusterLinks : IDisposable
             }
 
             await far.ConnectAsync(IPAddress.Loopback, port).ConfigureAwait(false);
-            await Frames.WriteAsync(far.GetStream(), greeting, CancellationToken.None).ConfigureAwait(false);
+            await LengthPrefixedFrames.WriteAsync(far.GetStream(), greeting, CancellationToken.None).ConfigureAwait(false);
             await Task.WhenAny(near.GetStream().CopyToAsync(far.GetStream()), far.GetStream().CopyToAsync(near.GetStream())).ConfigureAwait(false);
         }
         catch (Exception e) when (IsClosed(e))

@@ -59,5 +59,5 @@ public sealed class FailingDisk : IDisposable
 public sealed class FailingDiskFactAttribute : FactAttribute
 {
     /// <summary>Looks for Linux and a C compiler.</summary>
-    public FailingDiskFactAttribute() => Skip = OperatingSystem.IsLinux() ? Programs.WhyMissing("cc") : "needs Linux, to preload a library";
+    public FailingDiskFactAttribute() => Skip = OperatingSystem.IsLinux() ? InstalledPrograms.WhyMissing("cc") : "needs Linux, to preload a library";
 }

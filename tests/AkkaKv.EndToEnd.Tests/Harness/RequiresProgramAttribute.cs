@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.Harness;
 public sealed class RequiresProgramAttribute : FactAttribute
 {
     /// <summary>Skips the test unless all the named programs are on the PATH.</summary>
-    public RequiresProgramAttribute(params string[] programs) => Skip = Programs.WhyMissing(programs);
+    public RequiresProgramAttribute(params string[] programs) => Skip = InstalledPrograms.WhyMissing(programs);
 }
 
 /// <summary>As <see cref="RequiresProgramAttribute"/>, for theories.</summary>
@@ -13,11 +13,11 @@ public sealed class RequiresProgramAttribute : FactAttribute
 public sealed class RequiresProgramTheoryAttribute : TheoryAttribute
 {
     /// <summary>Skips the theory unless all the named programs are on the PATH.</summary>
-    public RequiresProgramTheoryAttribute(params string[] programs) => Skip = Programs.WhyMissing(programs);
+    public RequiresProgramTheoryAttribute(params string[] programs) => Skip = InstalledPrograms.WhyMissing(programs);
 }
 
 /// <summary>Looks for programs in PATH.</summary>
-public static class Programs
+public static class InstalledPrograms
 {
     /// <summary>The full path of a program, or null.</summary>
     public static string? Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "")

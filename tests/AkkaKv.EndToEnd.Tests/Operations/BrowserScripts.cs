@@ -6,11 +6,11 @@ namespace AkkaKv.EndToEnd.Tests.Operations;
 /// <summary>The scripts in the folder browser, which drive Chromium.</summary>
 internal static class BrowserScripts
 {
-    private static readonly string? Chromium = Programs.Find("chromium") ?? Programs.Find("chromium-browser") ?? Programs.Find("google-chrome");
+    private static readonly string? Chromium = InstalledPrograms.Find("chromium") ?? InstalledPrograms.Find("chromium-browser") ?? InstalledPrograms.Find("google-chrome");
     private static readonly string Folder = Path.Combine(NodeScripts.ScriptFolder ?? "", "..", "browser");
 
     /// <summary>The reason to skip the browser tests; null if they can run.</summary>
-    public static string? WhyMissing() => Programs.WhyMissing("node", Path.GetFileName(Chromium ?? "chromium"))
+    public static string? WhyMissing() => InstalledPrograms.WhyMissing("node", Path.GetFileName(Chromium ?? "chromium"))
         ?? (Directory.Exists(Path.Combine(Folder, "node_modules", "playwright-core"))
             ? null
             : "needs playwright-core; run 'npm ci' in tests/AkkaKv.EndToEnd.Tests/browser");

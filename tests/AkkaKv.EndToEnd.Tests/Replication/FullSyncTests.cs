@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
-using static AkkaKv.EndToEnd.Tests.Replication.Servers;
+using static AkkaKv.EndToEnd.Tests.Replication.ServerExtensions;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 

@@ -1,5 +1,5 @@
 using AkkaKv.EndToEnd.Tests.Harness;
-using static AkkaKv.EndToEnd.Tests.Replication.Servers;
+using static AkkaKv.EndToEnd.Tests.Replication.ServerExtensions;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 

@@ -41,7 +41,7 @@ public sealed class SentinelCrashTests : IAsyncLifetime
         // SHUTDOWN makes the monitor fail in the sentinel's own turn, so the next request of a pipeline goes to the failed one.
         _sentinel = _system.ActorOf(SentinelActor.Props(machine, loaded.Settings!, new TlsContext(loaded.Settings!.Tls), new TrafficCounters(),
             () => _monitor.Tell(Kill.Instance)), "sentinel");
-        await _sentinel.Ask<Listening>(Listen.Instance, Eventually.DefaultDeadline);
+        await _sentinel.Ask<PortsOpened>(OpenPortsRequest.Instance, Eventually.DefaultDeadline);
         _monitor = await _system.ActorSelection("/user/sentinel/mymaster").ResolveOne(Eventually.DefaultDeadline);
     }
 

@@ -220,7 +220,7 @@ internal sealed class SentinelGroup : IAsyncDisposable
         NodeSettings settings = loaded.Settings!;
         _ours[index] = _system.ActorOf(SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }),
             $"sentinel-{index}-{Guid.NewGuid():N}");
-        await _ours[index].Ask<Listening>(Listen.Instance, Deadline);
+        await _ours[index].Ask<PortsOpened>(OpenPortsRequest.Instance, Deadline);
     }
 
     /// <summary>Introduces our sentinels to each other with one hello, as gossip does in a cluster.</summary>

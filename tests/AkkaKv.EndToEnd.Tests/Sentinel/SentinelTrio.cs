@@ -127,7 +127,7 @@ internal sealed class SentinelTrio : IAsyncDisposable
         NodeSettings settings = loaded.Settings!;
         _sentinels[index] = _system.ActorOf(
             SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}");
-        await _sentinels[index].Ask<Listening>(Listen.Instance, Deadline);
+        await _sentinels[index].Ask<PortsOpened>(OpenPortsRequest.Instance, Deadline);
     }
 
     /// <summary>Introduces the sentinels to each other with one hello, as gossip does in a cluster.</summary>

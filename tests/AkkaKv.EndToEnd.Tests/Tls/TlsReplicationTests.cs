@@ -1,6 +1,6 @@
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Replication;
-using static AkkaKv.EndToEnd.Tests.Replication.Servers;
+using static AkkaKv.EndToEnd.Tests.Replication.ServerExtensions;
 
 namespace AkkaKv.EndToEnd.Tests.Tls;
 

@@ -33,16 +33,16 @@ public static class Linearizability
         {
             long toUs = i < disturbances.Count ? disturbances[i].FromUs : long.MaxValue;
             Operation[] stretch = Stretch(history, fromUs, toUs);
-            if (stretch.Any(operation => operation.Outcome == Outcome.Acknowledged))
+            if (stretch.Any(operation => operation.Outcome == OperationOutcome.Acknowledged))
             {
                 stretches++;
                 switch (LinearizableOrder.Search(stretch, i == 0 ? RegisterState.Absent : RegisterState.Unseen, stepsMax))
                 {
-                    case OrderSearch.Impossible:
+                    case OrderSearchOutcome.Impossible:
                         violations.Add(new Violation("linearizability", key,
                             $"no order explains the {stretch.Length} operations from {stretch.Min(one => one.InvokedUs) / 1000} ms on"));
                         break;
-                    case OrderSearch.Undecided:
+                    case OrderSearchOutcome.Undecided:
                         undecided++;
                         break;
                 }
@@ -60,24 +60,24 @@ public static class Linearizability
         var stretch = new List<Operation>();
         foreach (Operation operation in history)
         {
-            if (operation.Outcome == Outcome.Refused || operation.InvokedUs > toUs)
+            if (operation.Outcome == OperationOutcome.Refused || operation.InvokedUs > toUs)
             {
                 continue;
             }
 
             bool isInside = operation.InvokedUs >= fromUs && operation.CompletedUs <= toUs;
-            if (isInside && operation.Outcome == Outcome.Acknowledged)
+            if (isInside && operation.Outcome == OperationOutcome.Acknowledged)
             {
                 stretch.Add(operation);
             }
-            else if (operation.Kind != OperationKind.Read && (operation.Outcome == Outcome.Unknown || operation.CompletedUs >= fromUs))
+            else if (operation.Kind != OperationKind.Read && (operation.Outcome == OperationOutcome.Unknown || operation.CompletedUs >= fromUs))
             {
-                stretch.Add(operation with { InvokedUs = Math.Max(operation.InvokedUs, fromUs), Outcome = Outcome.Unknown });
+                stretch.Add(operation with { InvokedUs = Math.Max(operation.InvokedUs, fromUs), Outcome = OperationOutcome.Unknown });
             }
         }
         // Drop writes of unknown outcome whose value was never read. They explain nothing, and enlarge the search.
         var read = stretch.Where(operation => operation.Kind == OperationKind.Read).Select(operation => operation.Value).ToHashSet();
-        stretch.RemoveAll(operation => operation is { Kind: OperationKind.Write, Outcome: Outcome.Unknown } && !read.Contains(operation.Value));
+        stretch.RemoveAll(operation => operation is { Kind: OperationKind.Write, Outcome: OperationOutcome.Unknown } && !read.Contains(operation.Value));
         return [.. stretch];
     }
 }

@@ -3,7 +3,7 @@ using AkkaKv.Proof.Histories;
 namespace AkkaKv.Proof.Checkers;
 
 /// <summary>What a search for a sequential order found.</summary>
-public enum OrderSearch
+public enum OrderSearchOutcome
 {
     /// <summary>A sequential order exists that explains every reply.</summary>
     Found,
@@ -35,7 +35,7 @@ public sealed class LinearizableOrder
     {
         _operations = [.. operations.OrderBy(operation => operation.InvokedUs)];
         _isDone = new bool[_operations.Length];
-        _mandatoryLeft = _operations.Count(operation => operation.Outcome == Outcome.Acknowledged);
+        _mandatoryLeft = _operations.Count(operation => operation.Outcome == OperationOutcome.Acknowledged);
         // A set of completed operations is identified by the XOR of their random marks.
         var random = new Random(1);
         _marks = new UInt128[_operations.Length];
@@ -49,14 +49,14 @@ public sealed class LinearizableOrder
     /// <param name="operations">Acknowledged operations and those of unknown outcome.</param>
     /// <param name="initial">The key's state before the first operation.</param>
     /// <param name="stepsMax">How many operations are tried before the search is given up.</param>
-    public static OrderSearch Search(IEnumerable<Operation> operations, RegisterState initial, int stepsMax) =>
+    public static OrderSearchOutcome Search(IEnumerable<Operation> operations, RegisterState initial, int stepsMax) =>
         new LinearizableOrder(operations).Run(initial, stepsMax);
 
-    private OrderSearch Run(RegisterState state, int stepsMax)
+    private OrderSearchOutcome Run(RegisterState state, int stepsMax)
     {
         if (_mandatoryLeft == 0)
         {
-            return OrderSearch.Found;
+            return OrderSearchOutcome.Found;
         }
 
         UInt128 done = 0;
@@ -68,7 +68,7 @@ public sealed class LinearizableOrder
             {
                 if (path.Count == 0)
                 {
-                    return OrderSearch.Impossible;
+                    return OrderSearchOutcome.Impossible;
                 }
 
                 done ^= _marks[level.Chosen];
@@ -87,19 +87,19 @@ public sealed class LinearizableOrder
             done ^= _marks[candidate];
             if (_mandatoryLeft == 0)
             {
-                return OrderSearch.Found;
+                return OrderSearchOutcome.Found;
             }
 
             path.Push(level);
             level = new SearchFrame(Candidates(), after, candidate);
         }
-        return OrderSearch.Undecided;
+        return OrderSearchOutcome.Undecided;
     }
 
     private void Do(int operation)
     {
         _isDone[operation] = true;
-        if (_operations[operation].Outcome == Outcome.Acknowledged)
+        if (_operations[operation].Outcome == OperationOutcome.Acknowledged)
         {
             _mandatoryLeft--;
         }
@@ -113,7 +113,7 @@ public sealed class LinearizableOrder
     private void Undo(int operation)
     {
         _isDone[operation] = false;
-        if (_operations[operation].Outcome == Outcome.Acknowledged)
+        if (_operations[operation].Outcome == OperationOutcome.Acknowledged)
         {
             _mandatoryLeft++;
         }
@@ -144,7 +144,7 @@ public sealed class LinearizableOrder
         return candidates;
     }
 
-    private static long End(Operation operation) => operation.Outcome == Outcome.Acknowledged ? operation.CompletedUs : Never;
+    private static long End(Operation operation) => operation.Outcome == OperationOutcome.Acknowledged ? operation.CompletedUs : Never;
 
     /// <summary>A node of the search: the operations that may come next, and the operation that led to it.</summary>
     private sealed class SearchFrame(List<int> candidates, RegisterState state, int chosen)

@@ -16,7 +16,7 @@ public static class MonotonicReads
     {
         var violations = new List<Violation>();
         var last = new Dictionary<int, (Operation Read, long Value)>();
-        foreach (Operation read in history.Where(operation => operation is { Kind: OperationKind.Read, Outcome: Outcome.Acknowledged }))
+        foreach (Operation read in history.Where(operation => operation is { Kind: OperationKind.Read, Outcome: OperationOutcome.Acknowledged }))
         {
             long value = read.Value is null ? 0 : long.Parse(read.Value, CultureInfo.InvariantCulture);
             if (last.TryGetValue(read.Connection, out (Operation Read, long Value) before) && value < before.Value

@@ -25,7 +25,7 @@ public readonly record struct RegisterState(bool IsKnown, string? Value)
                 return Absent;
             case OperationKind.Read:
                 return !IsKnown || Value == operation.Value ? new RegisterState(true, operation.Value) : null;
-            case OperationKind.Increment when operation.Outcome == Outcome.Unknown:
+            case OperationKind.Increment when operation.Outcome == OperationOutcome.Unknown:
                 return IsKnown ? new RegisterState(true, (Number(Value) + 1).ToString(CultureInfo.InvariantCulture)) : this;
             case OperationKind.Increment:
                 return !IsKnown || Number(Value) + 1 == Number(operation.Value) ? new RegisterState(true, operation.Value) : null;

@@ -62,7 +62,7 @@ internal static class FuzzCommand
         {
             // Attach the branch map before any instrumented code runs.
             BranchMap? map = BranchMap.Attach();
-            using var announced = new CurrentInput(parsed.GetValue(current)!);
+            using var announced = new CurrentFuzzInputFile(parsed.GetValue(current)!);
             using IFuzzTarget one = FuzzTargets.Make(parsed.GetValue(target)!);
             var clock = Stopwatch.StartNew();
             double limit = parsed.GetValue(seconds);

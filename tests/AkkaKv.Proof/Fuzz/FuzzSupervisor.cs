@@ -25,7 +25,7 @@ internal static class FuzzSupervisor
             string current = Path.Combine(Path.GetTempPath(), $"akkakv-fuzz-{Environment.ProcessId}-{target}");
             using Process process = Start(copy, options, target, current);
             string? death = await WatchAsync(process, current, stop);
-            (long count, byte[] input) = CurrentInput.Read(current);
+            (long count, byte[] input) = CurrentFuzzInputFile.Read(current);
             File.Delete(current);
             await output.WriteLineAsync($"{target}: {count} inputs{(death is null && process.ExitCode == 0 ? "" : ", FOUND something")}");
             if (death is null && process.ExitCode == 0)
@@ -79,7 +79,7 @@ internal static class FuzzSupervisor
         while (!process.HasExited)
         {
             await Task.Delay(LookAgain, CancellationToken.None);
-            long number = CurrentInput.Read(current).Number;
+            long number = CurrentFuzzInputFile.Read(current).Number;
             if (number != seen)
             {
                 since.Restart();

@@ -23,7 +23,7 @@ public enum OperationKind
 }
 
 /// <summary>How an operation ended, as far as its client can know.</summary>
-public enum Outcome
+public enum OperationOutcome
 {
     /// <summary>The server replied that the operation was executed.</summary>
     Acknowledged,
@@ -43,4 +43,4 @@ public enum Outcome
 /// <param name="InvokedUs">The time just before the request was sent, in microseconds of the run's clock.</param>
 /// <param name="CompletedUs">The time when the reply was read or the client gave up, in microseconds of the run's clock.</param>
 /// <param name="Outcome">Whether the operation was acknowledged, was refused, or has an unknown outcome.</param>
-public sealed record Operation(int Connection, string Key, OperationKind Kind, string? Value, long InvokedUs, long CompletedUs, Outcome Outcome);
+public sealed record Operation(int Connection, string Key, OperationKind Kind, string? Value, long InvokedUs, long CompletedUs, OperationOutcome Outcome);

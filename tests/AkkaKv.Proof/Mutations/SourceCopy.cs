@@ -58,7 +58,7 @@ internal sealed class SourceCopy : IDisposable
             await BuildAsync($"tests/{testProject}");
         }
 
-        var originals = new Originals();
+        var originals = new OriginalFileRestorer();
         foreach (var change in mutant.Changes)
         {
             File.WriteAllText(originals.Keep(PathOf(change.File)), change.Apply(File.ReadAllText(PathOf(change.File))));
@@ -136,7 +136,7 @@ internal sealed class SourceCopy : IDisposable
         }
     }
 
-    private sealed class Originals : IDisposable
+    private sealed class OriginalFileRestorer : IDisposable
     {
         private readonly Dictionary<string, byte[]> _contents = new(StringComparer.Ordinal);
 

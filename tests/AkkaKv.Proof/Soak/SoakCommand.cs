@@ -20,7 +20,7 @@ internal static class SoakCommand
         Option<int> sentinels = With(command, "--sentinels", "Number of sentinels.", 3);
         Option<bool> direct = With(
             command, "--direct", "No proxies between the processes: the addresses of akkakv local, and no faults of links.", !OperatingSystem.IsLinux());
-        Option<string> faults = With(command, "--faults", $"Faults to draw from, with commas: {string.Join(", ", FaultMenu.Names)}. Empty: all.", "");
+        Option<string> faults = With(command, "--faults", $"Faults to draw from, with commas: {string.Join(", ", RandomFaultPicker.Names)}. Empty: all.", "");
         Option<int> pace = With(command, "--pace", "Mean milliseconds between two operations of one client.", 40);
         Option<int> gap = With(command, "--gap", "The longest time without an acknowledged write through the router that passes, in milliseconds.", 15_000);
         Option<bool> asynchronous = With(
@@ -31,9 +31,9 @@ internal static class SoakCommand
         command.SetAction(async (parsed, cancel) =>
         {
             string[] chosen = parsed.GetValue(faults)!.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-            if (chosen.Except(FaultMenu.Names).FirstOrDefault() is { } unknown)
+            if (chosen.Except(RandomFaultPicker.Names).FirstOrDefault() is { } unknown)
             {
-                await Console.Error.WriteLineAsync($"--faults: there is no fault '{unknown}'; there are {string.Join(", ", FaultMenu.Names)}");
+                await Console.Error.WriteLineAsync($"--faults: there is no fault '{unknown}'; there are {string.Join(", ", RandomFaultPicker.Names)}");
                 return 2;
             }
             var options = new SoakOptions(

@@ -1,6 +1,6 @@
 using AkkaKv.Proof.Checkers;
 using AkkaKv.Proof.Histories;
-using static AkkaKv.Proof.Tests.Ops;
+using static AkkaKv.Proof.Tests.OperationBuilders;
 
 namespace AkkaKv.Proof.Tests;
 
@@ -8,7 +8,7 @@ public sealed class AcknowledgedAddsTests
 {
     [Fact]
     public void Acknowledged_elements_that_are_present_pass() =>
-        Assert.Empty(Account([Add("a", 0, 1), Add("b", 2, 3, Outcome.Unknown), Add("c", 4, 5, Outcome.Refused)], ["a", "b"]).Violations);
+        Assert.Empty(Account([Add("a", 0, 1), Add("b", 2, 3, OperationOutcome.Unknown), Add("c", 4, 5, OperationOutcome.Refused)], ["a", "b"]).Violations);
 
     [Fact]
     public void An_acknowledged_element_that_is_missing_is_found() =>
@@ -28,7 +28,7 @@ public sealed class AcknowledgedAddsTests
 
     [Fact]
     public void A_refused_element_that_is_there_is_found() =>
-        Assert.Contains("refused", Assert.Single(Account([Add("a", 0, 1, Outcome.Refused)], ["a"]).Violations).What);
+        Assert.Contains("refused", Assert.Single(Account([Add("a", 0, 1, OperationOutcome.Refused)], ["a"]).Violations).What);
 
     [Fact]
     public void An_element_that_is_there_twice_is_found_even_while_the_master_was_replaced() =>
@@ -39,5 +39,5 @@ public sealed class AcknowledgedAddsTests
         Assert.Contains("never added", Assert.Single(Account([], ["a"]).Violations).What);
 
     private static AddsCheckResult Account(Operation[] history, string[] content, params FailoverWindow[] allowed) =>
-        AcknowledgedAdds.Account(Key, history, content, allowed);
+        AcknowledgedAddsChecker.Account(Key, history, content, allowed);
 }

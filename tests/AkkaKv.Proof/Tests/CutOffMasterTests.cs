@@ -32,8 +32,8 @@ public sealed class CutOffMasterTests
             await UntilAsync("both replicas", async () => (await AskAsync(old, "INFO", "replication")).Split("state=online").Length == 3);
 
             using var end = new CancellationTokenSource();
-            var beside = new Writer(old.Port, "beside");
-            var across = new Writer(topology.Router.Port, "across");
+            var beside = new ListAppender(old.Port, "beside");
+            var across = new ListAppender(topology.Router.Port, "across");
             Task writing = Task.WhenAll(Task.Run(() => beside.RunAsync(end.Token)), Task.Run(() => across.RunAsync(end.Token)));
             await UntilAsync("writes on both sides", () => Task.FromResult(beside.Acknowledged.Length > 50 && across.Acknowledged.Length > 50));
 
@@ -45,8 +45,8 @@ public sealed class CutOffMasterTests
             await UntilAsync("writes at a successor", () => Task.FromResult(across.Acknowledged.Count(write => write.SentAt > cutAt) > 50));
             await UntilAsync("a refusal by the old master",
                 () => Task.FromResult(beside.LastError.StartsWith("READONLY This master has no lease", StringComparison.Ordinal)));
-            Write last = beside.Acknowledged[^1];
-            Write first = across.Acknowledged.First(write => write.SentAt > cutAt);
+            AcknowledgedWrite last = beside.Acknowledged[^1];
+            AcknowledgedWrite first = across.Acknowledged.First(write => write.SentAt > cutAt);
             Assert.True(
                 last.SentAt < first.AnsweredAt,
                 $"the old master took a write {Stopwatch.GetElapsedTime(first.AnsweredAt, last.SentAt).TotalMilliseconds:F1} ms after its successor had "
@@ -105,18 +105,18 @@ public sealed class CutOffMasterTests
     }
 
     /// <summary>A write that was acknowledged, and between which two moments it was executed.</summary>
-    private sealed record Write(string Value, long SentAt, long AnsweredAt);
+    private sealed record AcknowledgedWrite(string Value, long SentAt, long AnsweredAt);
 
     /// <summary>Appends one number after the other to a list, by way of one port.</summary>
-    private sealed class Writer(int port, string list)
+    private sealed class ListAppender(int port, string list)
     {
         private const int PaceMs = 5;
 
         private readonly Lock _gate = new();
-        private readonly List<Write> _acknowledged = [];
+        private readonly List<AcknowledgedWrite> _acknowledged = [];
 
         /// <summary>The writes acknowledged so far, oldest first.</summary>
-        public Write[] Acknowledged
+        public AcknowledgedWrite[] Acknowledged
         {
             get
             {
@@ -150,7 +150,7 @@ public sealed class CutOffMasterTests
                         }
                         else
                         {
-                            Keep(new Write(value, sentAt, answeredAt));
+                            Keep(new AcknowledgedWrite(value, sentAt, answeredAt));
                         }
 
                         await Task.Delay(PaceMs, end);
@@ -164,7 +164,7 @@ public sealed class CutOffMasterTests
             }
         }
 
-        private void Keep(Write write)
+        private void Keep(AcknowledgedWrite write)
         {
             lock (_gate)
             {

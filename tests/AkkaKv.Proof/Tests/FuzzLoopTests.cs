@@ -52,13 +52,13 @@ public sealed class FuzzLoopTests
     public void The_last_input_of_a_dead_process_can_be_read()
     {
         string file = Path.GetTempFileName();
-        using (var current = new CurrentInput(file))
+        using (var current = new CurrentFuzzInputFile(file))
         {
             current.Announce([1, 2, 3]);
             current.Announce([4, 5]);
         }
 
-        (long number, byte[] input) = CurrentInput.Read(file);
+        (long number, byte[] input) = CurrentFuzzInputFile.Read(file);
         File.Delete(file);
 
         Assert.Equal(2, number);

@@ -1,6 +1,6 @@
 using AkkaKv.Proof.Checkers;
 using AkkaKv.Proof.Histories;
-using static AkkaKv.Proof.Tests.Ops;
+using static AkkaKv.Proof.Tests.OperationBuilders;
 
 namespace AkkaKv.Proof.Tests;
 
@@ -35,12 +35,12 @@ public sealed class LinearizabilityTests
     [Fact]
     public void A_write_of_unknown_outcome_may_be_seen_late_or_never()
     {
-        Well([Write("a", 0, 1), Write("b", 2, 3, Outcome.Unknown), Read("a", 4, 5), Read("b", 6, 7)]);
-        Well([Write("a", 0, 1), Write("b", 2, 3, Outcome.Unknown), Read("a", 4, 5)]);
+        Well([Write("a", 0, 1), Write("b", 2, 3, OperationOutcome.Unknown), Read("a", 4, 5), Read("b", 6, 7)]);
+        Well([Write("a", 0, 1), Write("b", 2, 3, OperationOutcome.Unknown), Read("a", 4, 5)]);
     }
 
     [Fact]
-    public void A_refused_write_that_is_read_is_found() => Violated([Write("a", 0, 1), Write("b", 2, 3, Outcome.Refused), Read("b", 4, 5)]);
+    public void A_refused_write_that_is_read_is_found() => Violated([Write("a", 0, 1), Write("b", 2, 3, OperationOutcome.Refused), Read("b", 4, 5)]);
 
     [Fact]
     public void A_counter_that_gives_one_number_twice_is_found() => Violated([Increment("1", 0, 1), Increment("1", 2, 3)]);
@@ -49,7 +49,7 @@ public sealed class LinearizabilityTests
     public void A_counter_that_jumps_is_found_unless_an_unknown_increment_explains_it()
     {
         Violated([Increment("1", 0, 1), Increment("3", 2, 3)]);
-        Well([Increment("1", 0, 1), Increment(null, 0, 1, Outcome.Unknown), Increment("3", 2, 3)]);
+        Well([Increment("1", 0, 1), Increment(null, 0, 1, OperationOutcome.Unknown), Increment("3", 2, 3)]);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class LinearizabilityTests
     [Fact]
     public void A_search_without_end_is_given_up()
     {
-        Operation[] unknown = [.. Enumerable.Range(0, 40).Select(i => Increment(null, i, i + 1, Outcome.Unknown)), Increment("50", 100, 101)];
+        Operation[] unknown = [.. Enumerable.Range(0, 40).Select(i => Increment(null, i, i + 1, OperationOutcome.Unknown)), Increment("50", 100, 101)];
         Assert.Equal(1, Linearizability.Examine(Key, unknown, [], stepsMax: 50).Undecided);
     }
 

@@ -1,5 +1,5 @@
 using AkkaKv.Proof.Checkers;
-using static AkkaKv.Proof.Tests.Ops;
+using static AkkaKv.Proof.Tests.OperationBuilders;
 
 namespace AkkaKv.Proof.Tests;
 

@@ -95,7 +95,7 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
     private RunningSystem Create(NodeSettings settings)
     {
         var system = SimulatedScheduler.CreateSystem(settings.Cluster.Name, Configuration, threads);
-        system.EventStream.Subscribe(new LogRef(system.Provider, log), typeof(LogEvent));
+        system.EventStream.Subscribe(new LogEventReceiverRef(system.Provider, log), typeof(LogEvent));
         _running.Add(new RunningSystem(system));
         return _running[^1];
     }
@@ -122,7 +122,7 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
         public SimulatedMember? Member { get; set; }
     }
 
-    private sealed class LogRef(IActorRefProvider provider, Action<LogEvent> log) : MinimalActorRef
+    private sealed class LogEventReceiverRef(IActorRefProvider provider, Action<LogEvent> log) : MinimalActorRef
     {
         public override ActorPath Path { get; } = provider.RootPath / "log";
 

@@ -63,7 +63,7 @@ internal sealed class SimulatedMember : IMembership
             subscriber.Tell(member, ActorRefs.NoSender);
         }
 
-        return new Subscription(() => _subscribers.Remove(subscriber));
+        return new MemberEventSubscription(() => _subscribers.Remove(subscriber));
     }
 
     public ICanTell At(Address address, string actorName) =>
@@ -111,7 +111,7 @@ internal sealed class SimulatedMember : IMembership
         }
     }
 
-    private sealed class Subscription(Action end) : IDisposable
+    private sealed class MemberEventSubscription(Action end) : IDisposable
     {
         public void Dispose() => end();
     }

@@ -13,7 +13,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     /// <summary>The transport's <c>connection-timeout</c>.</summary>
     private const long LinkTimeoutUs = 5_000_000;
 
-    private readonly Dictionary<string, Association> _associations = [];
+    private readonly Dictionary<string, SimulatedAssociation> _associations = [];
     private readonly Dictionary<string, ActorSelection> _locals = [];
     private readonly Dictionary<(Address, string, SimulatedMember?), RemoteRef> _remotes = [];
     private readonly Queue<Action> _inbox = new();
@@ -56,7 +56,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
 
         if (!_associations.TryGetValue(host, out var association) || association.Target != target)
         {
-            _associations[host] = association = new Association(cluster.Fabric, self, target);
+            _associations[host] = association = new SimulatedAssociation(cluster.Fabric, self, target);
         }
 
         var senderPath = PathOf(sender);
@@ -97,7 +97,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     }
 
     /// <summary>The messages on their way to one other actor system.</summary>
-    private sealed class Association(NetworkFabric fabric, SimulatedMember source, SimulatedMember target)
+    private sealed class SimulatedAssociation(NetworkFabric fabric, SimulatedMember source, SimulatedMember target)
     {
         private readonly Queue<(int Length, Action Deliver, long ArrivesUs)> _messages = new();
         private long _lastArrivalUs;

@@ -26,9 +26,9 @@ public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output
     /// <summary>A cluster's router, or else its first data node.</summary>
     private protected static Host EntryOf(ClusterWorld cluster) => cluster.Hosts.FirstOrDefault(host => host.HasRouter) ?? cluster.Hosts[0];
 
-    private protected static ServerAccess AccessTo(ClusterWorld cluster) => AccessTo(EntryOf(cluster));
+    private protected static ServerConnectionOptions AccessTo(ClusterWorld cluster) => AccessTo(EntryOf(cluster));
 
-    private protected static ServerAccess AccessTo(Host host) => ToolHost.AccessTo(host);
+    private protected static ServerConnectionOptions AccessTo(Host host) => ToolHost.AccessTo(host);
 
     /// <summary>Runs a job to its end in a new process. Returns what it returns, or throws what it throws.</summary>
     private protected T Run<T>(Func<JobEventLoop, CancellationToken, Task<T>> job) => AwaitEnd(Tool.Start(job));

@@ -26,7 +26,7 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
             Assert.Equal((true, hasShards, Info(Node(1), "replication", "cluster_id")), (layout.HasCheckpoints, layout.IsSharded, layout.ClusterId));
             Assert.All(layout.Masters, master => Assert.Equal(AccessTo(MasterOf(master.Shard)).Address, master.Address));
             Assert.Equal(SlotSet.All.Count, layout.Masters.Sum(master => master.Slots.Count));
-            var wrong = new ServerAccess { Address = AccessTo(host).Address, Password = "wrong" };
+            var wrong = new ServerConnectionOptions { Address = AccessTo(host).Address, Password = "wrong" };
             Assert.Equal(
                 BackupFailureKind.Denied, Assert.Throws<BackupException>(() => Run((loop, stop) => new ClusterFinder(loop, wrong).FindAsync(stop))).Failure);
         }

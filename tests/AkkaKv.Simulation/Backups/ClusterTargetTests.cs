@@ -16,9 +16,9 @@ public sealed class ClusterTargetTests(ITestOutputHelper output) : TargetTest(ou
         Do(() => target.ClearAsync(SlotSet.All, null, Never));
         Assert.True(Commit(target, "SET a 1 PXAT 5", "INCR a", "PERSIST a", "SET akkakv:copy-in-progress:{1} of-the-source").IsEmpty);
 
-        Assert.Contains("The data are incomplete", Ask(Entry, "GET", MarkValue.KeyOf("restore", 0)));
+        Assert.Contains("The data are incomplete", Ask(Entry, "GET", JobMarkerValue.KeyOf("restore", 0)));
         var state = Inspect(Open());
-        Assert.Equal((1, new TargetMark("restore", "from a test", null)), (state.Keys, state.Mark));
+        Assert.Equal((1, new UnfinishedJobMarker("restore", "from a test", null)), (state.Keys, state.Mark));
 
         Do(() => target.FinishAsync(Never));
         Assert.Equal(("2", "1", "no"), (Ask(Entry, "GET", "a"), Ask(Entry, "DBSIZE"), Call(Entry, "CONFIG", "GET", "import-mode")[1].Text));
@@ -198,7 +198,7 @@ public sealed class ClusterTargetTests(ITestOutputHelper output) : TargetTest(ou
         Ask(Entry, "CONFIG", "SET", "maxmemory", "1");
         var first = Begin();
         Assert.Contains("Raise its maxmemory", Assert.Throws<BackupException>(() => Commit(first, "SET a 1")).Message);
-        Assert.StartsWith("OOM", Ask(Entry, "SET", MarkValue.KeyOf("copy", 1), "1"));
+        Assert.StartsWith("OOM", Ask(Entry, "SET", JobMarkerValue.KeyOf("copy", 1), "1"));
 
         var second = Begin();
         Do(() => second.ClearAsync(SlotSet.All, null, Never));

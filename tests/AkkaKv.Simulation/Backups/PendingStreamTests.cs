@@ -8,12 +8,12 @@ public sealed class PendingStreamTests
 {
     private const long BaseOffset = 100;
 
-    private readonly PendingStream _stream = new(new("ours", BaseOffset, 0));
+    private readonly UnarchivedStreamBuffer _stream = new(new("ours", BaseOffset, 0));
 
     [Fact]
     public async Task Only_the_bytes_before_a_checkpoint_are_appended()
     {
-        var archive = new CheckingWriter();
+        var archive = new ContractCheckingArchiveWriter();
         await archive.BeginBase("shard", "ours", BaseOffset).CompleteAsync(CancellationToken.None);
         var checkpoint = CheckpointAt("ours", BaseOffset + ReplicationStreamCommands.Ping.Length);
         _stream.Receive([.. ReplicationStreamCommands.Ping, .. ReplicationStreamCommands.Ping]);

@@ -69,7 +69,7 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : RecorderTest(
         Start(SingleServer with { MaxMemoryBytes = 256 << 20 });
         Follow();
 
-        Assert.Equal("OK", Ask(Node(1), "SET", "large", new string('v', 2 * PendingStream.ReadAheadBytes)));
+        Assert.Equal("OK", Ask(Node(1), "SET", "large", new string('v', 2 * UnarchivedStreamBuffer.ReadAheadBytes)));
 
         Assert.Equal(1, Archive.Count(AwaitPoint(), "large"));
     }

@@ -171,7 +171,7 @@ public sealed class RecordedPointTests(ITestOutputHelper output) : RecorderTest(
     public void A_missing_permission_fails_the_start_unless_it_is_for_the_users()
     {
         Start(SingleServer);
-        var access = new ServerAccess { Address = AccessTo(World).Address, User = "backup", Password = "secret" };
+        var access = new ServerConnectionOptions { Address = AccessTo(World).Address, User = "backup", Password = "secret" };
         AwaitReply("OK", Node(1), "ACL", "SETUSER", "backup", "on", ">secret", "+info", "+checkpoint", "+replconf");
 
         var failure = Assert.Throws<BackupException>(() => Run((loop, stop) => CreateRecorder(loop, access).FollowAsync(stop)));

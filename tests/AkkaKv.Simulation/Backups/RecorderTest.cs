@@ -15,7 +15,7 @@ public abstract class RecorderTest(ITestOutputHelper output) : BackupTest(output
 
     private ToolProcess? _follower;
 
-    private protected CheckingWriter Archive { get; } = new();
+    private protected ContractCheckingArchiveWriter Archive { get; } = new();
 
     private protected ToolProcess StartFollowing(RecorderOptions? options = null) =>
         _follower = Tool.Start((loop, stop) => CreateRecorder(loop, AccessTo(World), options).FollowAsync(stop));
@@ -49,7 +49,7 @@ public abstract class RecorderTest(ITestOutputHelper output) : BackupTest(output
         }
     };
 
-    private protected Recorder CreateRecorder(JobEventLoop loop, ServerAccess access, RecorderOptions? options = null)
+    private protected Recorder CreateRecorder(JobEventLoop loop, ServerConnectionOptions access, RecorderOptions? options = null)
     {
         Archive.Loop = loop;
         return new Recorder(loop, new ClusterFinder(loop, access), access, Archive, options ?? new(), new JobProgress());

@@ -29,7 +29,7 @@ public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTest
     public void A_tool_reads_its_password_file_at_each_login_and_falls_back_to_the_previous_password()
     {
         Start(SingleServer with { HasPassword = true });
-        var access = new ServerAccess
+        var access = new ServerConnectionOptions
         {
             Address = AccessTo(World).Address,
             ReadPasswords = new PasswordFile(Sentinel.Disk.Mount(), "/data/password", "outdated").Read,
@@ -47,7 +47,7 @@ public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTest
     public void A_wrong_password_is_denied()
     {
         Start(SingleServer with { HasPassword = true });
-        var access = new ServerAccess { Address = AccessTo(World).Address, Password = "wrong" };
+        var access = new ServerConnectionOptions { Address = AccessTo(World).Address, Password = "wrong" };
 
         Assert.Equal(BackupFailureKind.Denied, Assert.Throws<BackupException>(() => Run((loop, stop) => CallAsync(loop, access, ["PING"], stop))).Failure);
     }
@@ -75,7 +75,7 @@ public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTest
         Assert.ThrowsAny<OperationCanceledException>(() => AwaitEnd(waiting, timeoutMs: 100));
     }
 
-    private static async Task<string> CallAsync(JobEventLoop loop, ServerAccess access, string[] command, CancellationToken stop)
+    private static async Task<string> CallAsync(JobEventLoop loop, ServerConnectionOptions access, string[] command, CancellationToken stop)
     {
         using var connection = await ServerConnection.OpenAsync(loop, access, access.Address, stop);
         return (await connection.RequireAsync(command, stop)).Text;

@@ -12,7 +12,7 @@ public abstract class TargetTest(ITestOutputHelper output) : BackupTest(output)
 {
     private protected static CancellationToken Never => CancellationToken.None;
 
-    private protected ToolProcess Process => field ??= Tool.Start((loop, stop) => new LoopSignal(loop).WaitAsync(stop));
+    private protected ToolProcess Process => field ??= Tool.Start((loop, stop) => new EventLoopSignal(loop).WaitAsync(stop));
 
     private protected Host Entry => EntryOf(World);
 

@@ -53,7 +53,7 @@ internal sealed class ToolHost
     public static bool HasAddress(string address) => address.StartsWith(Subnet, StringComparison.Ordinal);
 
     /// <summary>The address and password of a data node, sentinel or router.</summary>
-    public static ServerAccess AccessTo(Host host) => new()
+    public static ServerConnectionOptions AccessTo(Host host) => new()
     {
         Address = new HostPort(host.Address, host.HasData ? Topology.DataPort : host.HasSentinel ? Topology.SentinelPort : Topology.RouterPort),
         Password = host.World.Options.HasPassword ? Topology.Password : "",

@@ -24,12 +24,12 @@ internal sealed partial class MemberStateChecker
 
     private readonly ClusterWorld _world;
     private readonly LossBudget _budget;
-    private readonly Dictionary<string, Member> _byAddress;
+    private readonly Dictionary<string, TrackedQuorumMember> _byAddress;
 
     private MemberStateChecker(ClusterWorld world, LossBudget budget)
     {
         (_world, _budget) = (world, budget);
-        _byAddress = world.Hosts.Where(host => host.HasData).ToDictionary(host => host.Address, host => new Member(host.Name));
+        _byAddress = world.Hosts.Where(host => host.HasData).ToDictionary(host => host.Address, host => new TrackedQuorumMember(host.Name));
     }
 
     public static void Watch(ClusterWorld world, LossBudget budget)
@@ -106,7 +106,7 @@ internal sealed partial class MemberStateChecker
         }
     }
 
-    private void OnSentToMaster(Member member, ReadOnlySpan<byte> bytes)
+    private void OnSentToMaster(TrackedQuorumMember member, ReadOnlySpan<byte> bytes)
     {
         var acknowledgement = "REPLCONF\r\n$3\r\nACK\r\n$"u8;
         if (bytes.LastIndexOf(acknowledgement) is >= 0 and var at)
@@ -123,7 +123,7 @@ internal sealed partial class MemberStateChecker
         }
     }
 
-    private void Vouches(Member member, string listener, long offset, long confirmed)
+    private void Vouches(TrackedQuorumMember member, string listener, long offset, long confirmed)
     {
         if (offset < confirmed)
         {
@@ -137,7 +137,7 @@ internal sealed partial class MemberStateChecker
             + @"may not have every write(?<otherFiles>.*are not the last ones)?)")]
     private static partial Regex StartLine();
 
-    private sealed class Member(string name)
+    private sealed class TrackedQuorumMember(string name)
     {
         public string Name => name;
 

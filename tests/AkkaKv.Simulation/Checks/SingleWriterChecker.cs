@@ -16,7 +16,7 @@ internal sealed class SingleWriterChecker
     private const long MarginMs = 50;
 
     private readonly ClusterWorld _world;
-    private readonly Dictionary<Host, Lease> _leases = [];
+    private readonly Dictionary<Host, LeaseInterval> _leases = [];
     private readonly Dictionary<Host, long> _returnedAtMs = [];
     private readonly HashSet<Host> _takenForDead = [];
     private readonly Dictionary<(int Shard, long Epoch), Host> _masters = [];
@@ -70,7 +70,7 @@ internal sealed class SingleWriterChecker
         var fromMs = _leases.TryGetValue(host, out var renewed) && renewed.UntilMs >= nowMs ? renewed.FromMs : nowMs;
         if (_returnedAtMs.GetValueOrDefault(host, -1) < info.AskedAtMs)
         {
-            _leases[host] = new Lease(fromMs, info.AskedAtMs + (long)(remainingMs * SureShare) - MarginMs);
+            _leases[host] = new LeaseInterval(fromMs, info.AskedAtMs + (long)(remainingMs * SureShare) - MarginMs);
         }
     }
 
@@ -103,5 +103,5 @@ internal sealed class SingleWriterChecker
     }
 
     /// <summary>A stretch of true time in which a node certainly may write.</summary>
-    private readonly record struct Lease(long FromMs, long UntilMs);
+    private readonly record struct LeaseInterval(long FromMs, long UntilMs);
 }

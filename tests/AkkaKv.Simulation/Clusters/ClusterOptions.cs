@@ -92,7 +92,7 @@ internal sealed record ClusterOptions
     /// <inheritdoc cref="Moves.BulkWriter"/>
     public bool HasBulkWriter { get; init; }
 
-    /// <inheritdoc cref="Operators.CarelessRollback"/>
+    /// <inheritdoc cref="Operators.ReplicaDiskRollbackCheck"/>
     public bool HasCarelessRollback { get; init; }
 
     public WorkloadOptions Workload { get; init; } = new();

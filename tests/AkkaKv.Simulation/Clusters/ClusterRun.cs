@@ -128,7 +128,7 @@ internal sealed class ClusterRun
 
         if (_world.Options.HasCarelessRollback)
         {
-            CarelessRollback.Check(_calmScene);
+            ReplicaDiskRollbackCheck.Check(_calmScene);
             _recovery.Await();
         }
 

@@ -18,7 +18,7 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
     /// <summary>The shortest length that the file was cut to since the last sync.</summary>
     private int _cutAt = None;
 
-    private enum Loss
+    private enum PowerCutLossKind
     {
         Everything,
         Nothing,
@@ -115,21 +115,21 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
     private void WriteBackPartly(SimulationRandom random)
     {
         var tornAt = (int)random.Between(Math.Min(_firstDirtyByte, Length), Length);
-        switch (random.Pick(Enum.GetValues<Loss>()))
+        switch (random.Pick(Enum.GetValues<PowerCutLossKind>()))
         {
-            case Loss.Nothing:
+            case PowerCutLossKind.Nothing:
                 WriteBack(_dirtySectors, end: Length, Length);
                 break;
-            case Loss.Tail:
+            case PowerCutLossKind.Tail:
                 WriteBack(_dirtySectors, tornAt, Math.Max(tornAt, Math.Min(_cutAt, _durable.Count)));
                 break;
-            case Loss.TailButNotLength:
+            case PowerCutLossKind.TailButNotLength:
                 WriteBack(_dirtySectors, tornAt, Length);
                 break;
-            case Loss.SomeSectors:
+            case PowerCutLossKind.SomeSectors:
                 WriteBack(_dirtySectors.Where(_ => random.Chance(0.5)), end: Length, Length);
                 break;
-            case Loss.Everything:
+            case PowerCutLossKind.Everything:
                 break;
         }
     }

@@ -64,7 +64,7 @@ internal sealed class LoginNetwork(IClientNetwork network, Func<string?> getPass
             }
             else if (_reply.EndsWith('\n'))
             {
-                if (!_reply.StartsWith('-') || !Replies.IsRefusal(_reply[1..]))
+                if (!_reply.StartsWith('-') || !ReplyClassifier.IsRefusal(_reply[1..]))
                 {
                     throw new InvariantViolation("errors", $"{_address.Host}:{_address.Port} answered the right password with {_reply.TrimEnd()}");
                 }

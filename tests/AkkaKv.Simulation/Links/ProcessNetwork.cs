@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Links;
 /// <summary>The network as one process sees it. Hosts are known by their addresses; there is no name service and no TLS.</summary>
 internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessLifetime life, IWorkers workers) : INetwork
 {
-    private readonly List<Listener> _listeners = [];
+    private readonly List<SimulatedListener> _listeners = [];
     private uint _eventQuestions;
 
     /// <summary>Chooses the sockets that throw an <see cref="InjectedDefect"/>.</summary>
@@ -42,7 +42,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
 
     public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted)
     {
-        var listener = new Listener(fabric, host, port, end => life.After(0, () => accepted(SocketOf(end))));
+        var listener = new SimulatedListener(fabric, host, port, end => life.After(0, () => accepted(SocketOf(end))));
         _listeners.Add(listener);
         if (life.IsOver)
         {
@@ -91,7 +91,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
 
     private SimulatedSocket SocketOf(TcpEnd end) => new(end, life, workers) { IsDefective = IsDefective(end) };
 
-    private sealed class Listener : IListener
+    private sealed class SimulatedListener : IListener
     {
         private readonly NetworkFabric _fabric;
         private readonly string _host;
@@ -99,7 +99,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
         private List<TcpEnd>? _backlog = [];
         private bool _isClosed;
 
-        public Listener(NetworkFabric fabric, string host, int port, Action<TcpEnd> accepted)
+        public SimulatedListener(NetworkFabric fabric, string host, int port, Action<TcpEnd> accepted)
         {
             (_fabric, _host, _accepted, EndPoints) = (fabric, host, accepted, [new IPEndPoint(IPAddress.Parse(host), port)]);
             fabric.Listen(host, port, end => (_backlog is null ? accepted : _backlog.Add)(end));

@@ -35,7 +35,7 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
         end.Close();
     }
 
-    internal override SocketIo CreateIo(ISocketIoOwner owner) => new Io(end, life, owner);
+    internal override SocketIo CreateIo(ISocketIoOwner owner) => new SimulatedSocketIo(end, life, owner);
 
     internal override void HoldOutputUntilClosed()
     {
@@ -47,7 +47,7 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
     protected override void Close() => end.Close();
 
     /// <summary>Simulated socket I/O that behaves like the epoll implementation.</summary>
-    private sealed class Io : SocketIo
+    private sealed class SimulatedSocketIo : SocketIo
     {
         private readonly TcpEnd _end;
         private readonly ProcessLifetime _life;
@@ -58,7 +58,7 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
         private bool _isEndTold;
         private bool _isStarted;
 
-        public Io(TcpEnd end, ProcessLifetime life, ISocketIoOwner owner)
+        public SimulatedSocketIo(TcpEnd end, ProcessLifetime life, ISocketIoOwner owner)
         {
             (_end, _life, _owner, _look) = (end, life, owner, Look);
             end.Changed += () => life.Deliver(_look);

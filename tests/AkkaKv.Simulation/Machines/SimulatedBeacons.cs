@@ -3,7 +3,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Simulation.Machines;
 
 /// <summary>A process sees the beacons of the hosts that have its <see cref="Hardware.Kernel"/>.</summary>
-internal sealed class SimulatedBeacons : IBeacons
+internal sealed class SimulatedBeacons : IProcessLivenessBeacons
 {
     private readonly List<SimulatedBeacons> _all;
     private readonly Hardware _hardware;
@@ -17,6 +17,6 @@ internal sealed class SimulatedBeacons : IBeacons
 
     public string Own { get; }
 
-    public BeaconState Probe(string name) =>
-        _all.Exists(other => other.Own == name && other._hardware.Kernel == _hardware.Kernel && !other._life.IsOver) ? BeaconState.Present : BeaconState.Absent;
+    public ProcessLiveness Probe(string name) =>
+        _all.Exists(other => other.Own == name && other._hardware.Kernel == _hardware.Kernel && !other._life.IsOver) ? ProcessLiveness.Present : ProcessLiveness.Absent;
 }

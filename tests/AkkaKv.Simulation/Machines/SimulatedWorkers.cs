@@ -17,11 +17,11 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
 
     public void RunLong(string name, Action work) => Plan(random.Between(0, hardware.BackgroundDelayMaxUs), work);
 
-    public IWorker StartWorker(string name, Func<WorkerNextStep> step) => new Worker(this, step);
+    public IWorker StartWorker(string name, Func<WorkerNextStep> step) => new SimulatedWorker(this, step);
 
     public IDisposable RunAfter(TimeSpan delay, Action work)
     {
-        var timer = new Cancellation();
+        var timer = new DelayedWorkCancellation();
         life.After(clock.TrueUs(delay), () =>
         {
             if (!timer.IsCancelled)
@@ -81,7 +81,7 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
         });
     }
 
-    private sealed class Worker(SimulatedWorkers workers, Func<WorkerNextStep> step) : IWorker
+    private sealed class SimulatedWorker(SimulatedWorkers workers, Func<WorkerNextStep> step) : IWorker
     {
         private IDisposable? _timeout;
         private bool _isParked = true;
@@ -118,7 +118,7 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
         }
     }
 
-    private sealed class Cancellation : IDisposable
+    private sealed class DelayedWorkCancellation : IDisposable
     {
         public bool IsCancelled { get; private set; }
 

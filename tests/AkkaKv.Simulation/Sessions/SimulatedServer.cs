@@ -18,7 +18,7 @@ internal sealed class SimulatedServer(ClusterWorld world, Host host, int port) :
         world.Fabric.Connect(ClusterWorld.ClientHost, host.Address, port, PatienceUs, (made, _) => (end, _hasNews) = (made, true));
         Assert.True(Await(() => end is not null), $"{host} accepts no connection");
         end!.Changed += () => _hasNews = true;
-        return new Connection(end);
+        return new SimulatedSessionSocket(end);
     }
 
     public bool Await(Func<bool> isDone)
@@ -54,7 +54,7 @@ internal sealed class SimulatedServer(ClusterWorld world, Host host, int port) :
         world.Run(0);
     }
 
-    private sealed class Connection(TcpEnd end) : ISessionSocket
+    private sealed class SimulatedSessionSocket(TcpEnd end) : ISessionSocket
     {
         public void Send(ReadOnlySpan<byte> bytes) => end.Write(bytes);
 

@@ -94,7 +94,7 @@ internal sealed class Client
         var sentMs = _context.Queue.NowMs;
         if (link is null)
         {
-            done([.. requests.Select(request => new RequestResult(request, Outcome.Refused, null, "no master", sentMs, sentMs))]);
+            done([.. requests.Select(request => new RequestResult(request, RequestOutcome.Refused, null, "no master", sentMs, sentMs))]);
             return;
         }
         if (_context.Trace.IsDetailed)
@@ -106,7 +106,7 @@ internal sealed class Client
         {
             var answers = Judge(requests, replies, wasSent, link.ToString(), sentMs);
             var isMoved = _isDirect && FollowErrors(replies);
-            if (isMoved && redirects > 0 && answers.All(answer => answer is { Outcome: Outcome.Refused, Request.FollowsWatch: false }))
+            if (isMoved && redirects > 0 && answers.All(answer => answer is { Outcome: RequestOutcome.Refused, Request.FollowsWatch: false }))
             {
                 Connect(MasterSearchMax, next => Send(next, requests, redirects - 1, done));
             }
@@ -123,7 +123,7 @@ internal sealed class Client
         for (int index = 0, position = 0; index < answers.Length; position += requests[index++].Commands.Length)
         {
             var own = replies[position..(position + requests[index].Commands.Length)];
-            var outcome = wasSent ? Replies.Judge(requests[index], own, _isDirect) : Outcome.Refused;
+            var outcome = wasSent ? ReplyClassifier.Judge(requests[index], own, _isDirect) : RequestOutcome.Refused;
             answers[index] = new RequestResult(requests[index], outcome, own[^1], server, sentMs, _context.Queue.NowMs);
             _context.Count(answers[index]);
             if (_context.Trace.IsDetailed)
@@ -137,7 +137,7 @@ internal sealed class Client
     /// <summary>Disconnects from a data node that cannot serve. Returns true if the node redirected to another.</summary>
     private bool FollowErrors(RespValue?[] replies)
     {
-        if (replies.FirstOrDefault(reply => Replies.IsError(reply, "MOVED ")) is { } moved)
+        if (replies.FirstOrDefault(reply => ReplyClassifier.IsError(reply, "MOVED ")) is { } moved)
         {
             var address = moved.Text.Split(' ')[2];
             var colon = address.LastIndexOf(':');
@@ -145,7 +145,7 @@ internal sealed class Client
             _movedTo = (address[..colon], int.Parse(address[(colon + 1)..], CultureInfo.InvariantCulture));
             return true;
         }
-        if (replies.Any(reply => ReasonsToLeave.Any(reason => Replies.IsError(reply, reason))))
+        if (replies.Any(reply => ReasonsToLeave.Any(reason => ReplyClassifier.IsError(reply, reason))))
         {
             Disconnect();
         }

@@ -7,7 +7,7 @@ namespace AkkaKv.Simulation.Workloads;
 /// <summary>A RESP client of one server. It connects when it has something to send, and gives its connection up after a timeout.</summary>
 internal sealed class ClientLink(IClientNetwork network, EventQueue queue, string host, int port)
 {
-    private readonly Queue<Pipeline> _waiting = new();
+    private readonly Queue<PendingPipeline> _waiting = new();
     private readonly ReplyReader _reader = new();
     private IClientSocket? _socket;
     private byte[] _unread = [];
@@ -34,7 +34,7 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
             RequestWriter.Write(bytes, command);
         }
 
-        var pipeline = new Pipeline(new RespValue?[commands.Count], done);
+        var pipeline = new PendingPipeline(new RespValue?[commands.Count], done);
         _waiting.Enqueue(pipeline);
         _socket ??= network.Connect(host, port, Receive, OnClosed);
         _socket.Send(bytes.WrittenSpan);
@@ -73,7 +73,7 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
         }
     }
 
-    private void Finish(Pipeline pipeline, bool wasSent) => queue.After(0, () => pipeline.Done(pipeline.Replies, wasSent));
+    private void Finish(PendingPipeline pipeline, bool wasSent) => queue.After(0, () => pipeline.Done(pipeline.Replies, wasSent));
 
     private void Receive(byte[] received)
     {
@@ -109,11 +109,11 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
         }
         else
         {
-            throw new InvariantViolation("replies", $"{this} sent {Replies.Show(reply)}, which answers no request");
+            throw new InvariantViolation("replies", $"{this} sent {ReplyClassifier.Show(reply)}, which answers no request");
         }
     }
 
-    private sealed class Pipeline(RespValue?[] replies, Action<RespValue?[], bool> done)
+    private sealed class PendingPipeline(RespValue?[] replies, Action<RespValue?[], bool> done)
     {
         public RespValue?[] Replies { get; } = replies;
 

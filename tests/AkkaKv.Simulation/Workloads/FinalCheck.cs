@@ -73,7 +73,7 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
         {
             foreach (var (entry, answer) in batch.Zip(answers))
             {
-                if (answer.Outcome == Outcome.Executed)
+                if (answer.Outcome == RequestOutcome.Executed)
                 {
                     entry.Keys.CheckFinal(answer);
                 }
@@ -82,7 +82,7 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
                     reads.Enqueue(entry);
                 }
             }
-            context.Queue.AfterMs(answers.All(answer => answer.Outcome == Outcome.Executed) ? 0 : RetryMs, () => ReadBack(reads));
+            context.Queue.AfterMs(answers.All(answer => answer.Outcome == RequestOutcome.Executed) ? 0 : RetryMs, () => ReadBack(reads));
         });
     }
 
@@ -124,7 +124,7 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
 
     private void Ask(string[] command, Action<RequestResult> then) => _client.Send(Request.Read(command), answer =>
     {
-        if (answer.Outcome == Outcome.Executed)
+        if (answer.Outcome == RequestOutcome.Executed)
         {
             then(answer);
         }

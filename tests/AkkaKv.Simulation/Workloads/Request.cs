@@ -21,6 +21,6 @@ internal sealed record Request(string[][] Commands, bool IsWrite)
     public override string ToString() => string.Join("; ", Commands.Select(Show));
 
     private static string Show(string[] command) =>
-        string.Join(' ', command.Take(ShownArgumentsMax).Select(argument => Replies.Shorten(argument, 60)))
+        string.Join(' ', command.Take(ShownArgumentsMax).Select(argument => ReplyClassifier.Shorten(argument, 60)))
             + (command.Length > ShownArgumentsMax ? " ..." : "");
 }

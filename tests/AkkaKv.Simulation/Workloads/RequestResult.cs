@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Simulation.Workloads;
 
 /// <summary>What a client may conclude about its request.</summary>
-internal enum Outcome
+internal enum RequestOutcome
 {
     /// <summary>The request was executed once, and the reply is its result.</summary>
     Executed,
@@ -22,12 +22,12 @@ internal enum Outcome
 /// <param name="Server">The address of the server that the request was sent to.</param>
 /// <param name="SentMs">The true time at which the request was sent.</param>
 /// <param name="EndedMs">The true time of the reply, or at which the client gave up.</param>
-internal sealed record RequestResult(Request Request, Outcome Outcome, RespValue? Reply, string Server, long SentMs, long EndedMs)
+internal sealed record RequestResult(Request Request, RequestOutcome Outcome, RespValue? Reply, string Server, long SentMs, long EndedMs)
 {
     /// <summary>The reply to a request that was executed and cannot fail by itself.</summary>
     public RespValue Result =>
         Reply is { IsError: false } reply ? reply : throw new Engine.InvariantViolation("errors", $"{this}: the documentation does not list this error");
 
     public override string ToString() =>
-        $"{Request} -> {(Reply is null ? "no reply" : Replies.Show(Reply))} (at {Server}, {SentMs} to {EndedMs} ms, {Outcome})";
+        $"{Request} -> {(Reply is null ? "no reply" : ReplyClassifier.Show(Reply))} (at {Server}, {SentMs} to {EndedMs} ms, {Outcome})";
 }

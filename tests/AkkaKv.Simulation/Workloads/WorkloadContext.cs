@@ -62,15 +62,15 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
     public bool MayHaveLostSince(long timeMs) => !Target.KeepsAcknowledgedWrites || timeMs <= _lossAllowedUntilMs;
 
     public void NoteShortTtl(RequestResult write, long ttlMs) =>
-        ExpiriesEndMs = Math.Max(ExpiriesEndMs, Queue.NowMs + (write.Outcome == Outcome.Unknown ? LateMaxMs : 0) + ttlMs + ClockMarginMs);
+        ExpiriesEndMs = Math.Max(ExpiriesEndMs, Queue.NowMs + (write.Outcome == RequestOutcome.Unknown ? LateMaxMs : 0) + ttlMs + ClockMarginMs);
 
     public void Count(RequestResult answer)
     {
-        if (answer is { Request.IsWrite: true, Outcome: Outcome.Executed })
+        if (answer is { Request.IsWrite: true, Outcome: RequestOutcome.Executed })
         {
             (Acknowledged, LastAcknowledgedMs) = (Acknowledged + 1, answer.EndedMs);
         }
-        else if (answer is { Request.IsWrite: true, Outcome: Outcome.Unknown })
+        else if (answer is { Request.IsWrite: true, Outcome: RequestOutcome.Unknown })
         {
             Unknown++;
         }

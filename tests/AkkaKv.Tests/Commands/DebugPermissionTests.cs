@@ -9,13 +9,13 @@ public sealed class DebugPermissionTests
     private const string Refusal = "(error) ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\"";
 
     [Theory]
-    [InlineData(ProtectedAction.Yes, "10.0.0.9:5", true)]
-    [InlineData(ProtectedAction.No, "127.0.0.1:5", false)]
-    [InlineData(ProtectedAction.Local, "127.0.0.1:5", true)]
-    [InlineData(ProtectedAction.Local, "[::1]:5", true)]
-    [InlineData(ProtectedAction.Local, "[::ffff:127.0.0.1]:5", true)]
-    [InlineData(ProtectedAction.Local, "10.0.0.9:5", false)]
-    public void DEBUG_is_allowed_only_for_the_clients_that_the_setting_permits(ProtectedAction setting, string address, bool allowed)
+    [InlineData(ProtectedFeatureAccess.Yes, "10.0.0.9:5", true)]
+    [InlineData(ProtectedFeatureAccess.No, "127.0.0.1:5", false)]
+    [InlineData(ProtectedFeatureAccess.Local, "127.0.0.1:5", true)]
+    [InlineData(ProtectedFeatureAccess.Local, "[::1]:5", true)]
+    [InlineData(ProtectedFeatureAccess.Local, "[::ffff:127.0.0.1]:5", true)]
+    [InlineData(ProtectedFeatureAccess.Local, "10.0.0.9:5", false)]
+    public void DEBUG_is_allowed_only_for_the_clients_that_the_setting_permits(ProtectedFeatureAccess setting, string address, bool allowed)
     {
         using var node = new TestNode(new ServerSettings { DebugCommand = setting });
         var client = new TestClient(node, address);

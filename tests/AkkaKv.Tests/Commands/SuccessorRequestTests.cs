@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.Commands;
 public sealed class SuccessorRequestTests : IDisposable
 {
     private readonly TestNode _node = new();
-    private readonly List<SuccessorRequest> _passedOn = [];
+    private readonly List<ForwardedClientRequest> _passedOn = [];
 
     public SuccessorRequestTests() => _node.Server.PassedOn = _passedOn;
 
@@ -23,7 +23,7 @@ public sealed class SuccessorRequestTests : IDisposable
         Assert.Empty(client.DoMany("INCR", "counter"));
         HandOver();
 
-        SuccessorRequest late = Assert.Single(_passedOn);
+        ForwardedClientRequest late = Assert.Single(_passedOn);
         Assert.Equal(["SELECT", "3"], Assert.Single(late.SetupCommands));
         Assert.Equal(["INCR counter"], Requests(late.Request));
         Assert.Null(client.CloseReason);
@@ -142,7 +142,7 @@ public sealed class SuccessorRequestTests : IDisposable
         Assert.Equal("QUEUED", client.Line("GET key"));
         Assert.Empty(client.DoMany("EXEC"));
 
-        SuccessorRequest late = Assert.Single(_passedOn);
+        ForwardedClientRequest late = Assert.Single(_passedOn);
         Assert.Equal(["MULTI", "RPUSH jobs 1", "GET key", "EXEC"], Requests(late.Request));
         Assert.Equal(3, late.PrecedingReplyCount);
     }

@@ -8,7 +8,7 @@ public sealed class UnixClientTests : IDisposable
 {
     private const string Address = "/run/akkakv.sock:0";
 
-    private readonly TestNode _node = new(new ServerSettings { DebugCommand = ProtectedAction.Local, ProtectedConfigs = ProtectedAction.Local });
+    private readonly TestNode _node = new(new ServerSettings { DebugCommand = ProtectedFeatureAccess.Local, ProtectedConfigs = ProtectedFeatureAccess.Local });
 
     public void Dispose() => _node.Dispose();
 

@@ -212,7 +212,7 @@ public class LeaseGrantorTests
         Ask(probe, "a", MonitorProbe.Master);
 
         probe.Feed(new PeerMessageArrived(Hello("s2", Replica, configEpoch: 1)));
-        var restored = probe.Effects.OfType<Persist>().Last().State;
+        var restored = probe.Effects.OfType<PersistMasterState>().Last().State;
         Assert.True(restored.HasPromisedElsewhere);
 
         var restarted = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: restored);
@@ -221,7 +221,7 @@ public class LeaseGrantorTests
         Assert.Empty(Grants(restarted));
 
         probe.Pass(5_000).Pass(1_000);
-        Assert.False(probe.Effects.OfType<Persist>().Last().State.HasPromisedElsewhere);
+        Assert.False(probe.Effects.OfType<PersistMasterState>().Last().State.HasPromisedElsewhere);
     }
 
     [Theory]
@@ -232,7 +232,7 @@ public class LeaseGrantorTests
         var before = isKnown ? Remembered() : Remembered() with { HasPromisedElsewhere = true };
         var restarted = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: before);
         restarted.Connect().Feed(new PeerMessageArrived(Hello("s2", Replica, configEpoch: 1)));
-        var written = restarted.Effects.OfType<Persist>().Last().State;
+        var written = restarted.Effects.OfType<PersistMasterState>().Last().State;
 
         var again = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: written);
         again.Connect();
@@ -246,7 +246,7 @@ public class LeaseGrantorTests
 
         Ask(again, "b", Replica);
         Assert.Equal("b", Assert.Single(Grants(again)).RunId);
-        Assert.False(again.Effects.OfType<Persist>().Last().State.HasPromisedElsewhere);
+        Assert.False(again.Effects.OfType<PersistMasterState>().Last().State.HasPromisedElsewhere);
     }
 
     [Fact]
@@ -255,7 +255,7 @@ public class LeaseGrantorTests
         var request = new LeaseRequest("mymaster", "a", 1, 77, MonitorProbe.Master, IsDirect: true) { Epoch = 3 };
         var probe = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
         probe.Connect().Feed(new LeaseMessageArrived(request));
-        var restarted = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: probe.Effects.OfType<Persist>().Last().State);
+        var restarted = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: probe.Effects.OfType<PersistMasterState>().Last().State);
 
         restarted.Connect().Feed(new LeaseMessageArrived(request with { RunId = "b" }));
 
@@ -281,5 +281,5 @@ public class LeaseGrantorTests
 
     private static List<LeaseGrant> Grants(MonitorProbe probe) => [.. probe.Effects.OfType<GrantLease>().Select(effect => effect.Grant)];
 
-    private static List<VoteReply> Votes(MonitorProbe probe) => [.. probe.Effects.OfType<TellPeer>().Select(tell => tell.Message).OfType<VoteReply>()];
+    private static List<VoteReply> Votes(MonitorProbe probe) => [.. probe.Effects.OfType<SendToPeerSentinel>().Select(tell => tell.Message).OfType<VoteReply>()];
 }

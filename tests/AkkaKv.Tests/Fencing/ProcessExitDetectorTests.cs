@@ -6,26 +6,26 @@ using AkkaKv.Tests.Sentinel.World;
 namespace AkkaKv.Tests.Fencing;
 
 /// <summary>When a sentinel votes before the end of its promise to a master with a quorum.</summary>
-public sealed class ProcessExitDetectorTests : IBeacons
+public sealed class ProcessExitDetectorTests : IProcessLivenessBeacons
 {
     private static readonly LeaseRequest Request = new("mymaster", "aaaa", 1, 77, MonitorProbe.Master, IsDirect: true) { Epoch = 1, Beacon = "first" };
 
     private readonly MonitorProbe _probe;
-    private BeaconState _state = BeaconState.Present;
+    private ProcessLiveness _state = ProcessLiveness.Present;
     private int _probes;
 
     public ProcessExitDetectorTests() => _probe = new MonitorProbe(
         quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), new MasterState("mymaster", MonitorProbe.Master, 0, 0, "", 0, [], [], null), beacons: this).Connect();
 
-    string IBeacons.Own => "";
+    string IProcessLivenessBeacons.Own => "";
 
     [Theory]
-    [InlineData(BeaconState.Present, BeaconState.Absent, true)]
-    [InlineData(BeaconState.Present, BeaconState.Present, false)]
-    [InlineData(BeaconState.Present, BeaconState.Unknown, false)]
-    [InlineData(BeaconState.Absent, BeaconState.Absent, false)]
-    [InlineData(BeaconState.Unknown, BeaconState.Absent, false)]
-    public void Only_a_beacon_that_was_present_and_is_absent_ends_the_promise(BeaconState before, BeaconState after, bool hasEnded)
+    [InlineData(ProcessLiveness.Present, ProcessLiveness.Absent, true)]
+    [InlineData(ProcessLiveness.Present, ProcessLiveness.Present, false)]
+    [InlineData(ProcessLiveness.Present, ProcessLiveness.Unknown, false)]
+    [InlineData(ProcessLiveness.Absent, ProcessLiveness.Absent, false)]
+    [InlineData(ProcessLiveness.Unknown, ProcessLiveness.Absent, false)]
+    public void Only_a_beacon_that_was_present_and_is_absent_ends_the_promise(ProcessLiveness before, ProcessLiveness after, bool hasEnded)
     {
         _state = before;
         _probe.Feed(new LeaseMessageArrived(Request));
@@ -33,7 +33,7 @@ public sealed class ProcessExitDetectorTests : IBeacons
         _state = after;
         _probe.Pass(10);
 
-        var hello = _probe.Effects.OfType<TellPeers>().Select(tell => tell.Message).OfType<SentinelHello>().Last();
+        var hello = _probe.Effects.OfType<BroadcastToSentinels>().Select(tell => tell.Message).OfType<SentinelHello>().Last();
         Assert.Equal((hasEnded, hasEnded ? "aaaa" : ""), (hello.MasterDown, hello.EndedRunId));
         Assert.Equal(hasEnded, Votes());
     }
@@ -42,7 +42,7 @@ public sealed class ProcessExitDetectorTests : IBeacons
     public void The_beacon_of_a_former_holder_says_nothing_about_the_next_one()
     {
         _probe.Feed(new LeaseMessageArrived(Request)).Feed(new LeaseMessageArrived(new LeaseReturned("mymaster", "aaaa", 1)));
-        _state = BeaconState.Absent;
+        _state = ProcessLiveness.Absent;
         _probe.Feed(new LeaseMessageArrived(Request with { RunId = "bbbb", Epoch = 2, Beacon = "elsewhere" }));
         LoseLink();
 
@@ -54,7 +54,7 @@ public sealed class ProcessExitDetectorTests : IBeacons
     [InlineData("earlier", false)]
     public void The_proof_of_a_peer_counts_only_for_the_process_that_it_names(string ended, bool votes)
     {
-        _state = BeaconState.Absent;
+        _state = ProcessLiveness.Absent;
         _probe.Feed(new LeaseMessageArrived(Request));
         _probe.Feed(new PeerMessageArrived(
             new SentinelHello("mymaster", "s3", new HostPort("127.0.0.1", 26003), 0, MonitorProbe.Master, 0, true, "", 0, FailoverPhase.None,
@@ -68,7 +68,7 @@ public sealed class ProcessExitDetectorTests : IBeacons
     public void A_late_request_of_the_ended_process_binds_the_sentinel_no_more()
     {
         _probe.Feed(new LeaseMessageArrived(Request));
-        _state = BeaconState.Absent;
+        _state = ProcessLiveness.Absent;
         _probe.Feed(new LinkLost(_probe.LastLink, LinkFailure.Reset)).Pass(300).Connect();
         _probe.Feed(new LeaseMessageArrived(Request));
 
@@ -89,14 +89,14 @@ public sealed class ProcessExitDetectorTests : IBeacons
     [Fact]
     public void Linux_finds_the_beacon_of_this_process_and_no_other()
     {
-        var beacons = SystemBeacons.Instance;
+        var beacons = SystemLivenessBeacons.Instance;
 
-        Assert.Equal(OperatingSystem.IsLinux() ? BeaconState.Present : BeaconState.Unknown, beacons.Probe(beacons.Own));
-        Assert.Equal(OperatingSystem.IsLinux() ? BeaconState.Absent : BeaconState.Unknown, beacons.Probe(Guid.NewGuid().ToString("N")));
-        Assert.Equal(BeaconState.Unknown, beacons.Probe(new string('x', 200)));
+        Assert.Equal(OperatingSystem.IsLinux() ? ProcessLiveness.Present : ProcessLiveness.Unknown, beacons.Probe(beacons.Own));
+        Assert.Equal(OperatingSystem.IsLinux() ? ProcessLiveness.Absent : ProcessLiveness.Unknown, beacons.Probe(Guid.NewGuid().ToString("N")));
+        Assert.Equal(ProcessLiveness.Unknown, beacons.Probe(new string('x', 200)));
     }
 
-    BeaconState IBeacons.Probe(string name)
+    ProcessLiveness IProcessLivenessBeacons.Probe(string name)
     {
         _probes++;
         return _state;
@@ -109,6 +109,6 @@ public sealed class ProcessExitDetectorTests : IBeacons
     }
 
     private bool Votes() =>
-        _probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", "s2", 5, 0))).Effects.OfType<TellPeer>()
+        _probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", "s2", 5, 0))).Effects.OfType<SendToPeerSentinel>()
             .Any(tell => tell.Message is VoteReply { Leader: "s2" });
 }

@@ -107,7 +107,7 @@ public sealed class DiagnosisTests
     public void A_server_without_sentinels_is_one_shard_and_never_healthy(string info, string verdict, int nodes)
     {
         var status = Diagnosis.Of(
-            new StatusFacts("a", 0, new NodeReport { Data = new(info, 0, 0, 0) }, []) { ShardName = "a", Address = new HostPort("a", 1) });
+            new HealthCheckInput("a", 0, new NodeReport { Data = new(info, 0, 0, 0) }, []) { ShardName = "a", Address = new HostPort("a", 1) });
 
         Assert.Equal((verdict, nodes), (VerdictOf(status), status.Shards.Single().Nodes.Length));
     }
@@ -154,7 +154,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void Names_in_commands_are_quoted() => Assert.Equal(@"redis-cli -h a -p 1 'it'\''s $x'", Finding.RedisCli("a:1", "it's $x"));
+    public void Names_in_commands_are_quoted() => Assert.Equal(@"redis-cli -h a -p 1 'it'\''s $x'", HealthFinding.RedisCli("a:1", "it's $x"));
 
     private static string VerdictOf(ClusterStatus status) => string.Join(' ', [status.Health.ToString(), .. status.Problems.Select(problem => problem.Kind)]);
 

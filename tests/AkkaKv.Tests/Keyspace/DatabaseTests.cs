@@ -38,7 +38,7 @@ public sealed class DatabaseTests : IDisposable
         Assert.Equal("key", Text(entry.Key));
         Assert.Equal("value", Text(entry.StringValue));
         Assert.Equal(DataType.String, entry.Type);
-        Assert.Equal(StringForm.Plain, entry.Form);
+        Assert.Equal(StringEncodingHint.Plain, entry.Form);
         Assert.Equal(1234, entry.ExpireAtMs);
         Assert.Equal(1, _database.Count);
         Assert.Equal(1, _database.ExpiringCount);
@@ -155,11 +155,11 @@ public sealed class DatabaseTests : IDisposable
             Assert.False(value[common..].ContainsAnyExcept((byte)0));
             value.Fill((byte)length);
             Assert.Equal(42, _database.Find("key"u8).ExpireAtMs);
-            Assert.Equal(StringForm.Raw, _database.Find("key"u8).Form);
+            Assert.Equal(StringEncodingHint.Raw, _database.Find("key"u8).Form);
         }
 
         _database.SetString("key"u8, "abc"u8, 42);
-        Assert.Equal(StringForm.Plain, _database.Find("key"u8).Form);
+        Assert.Equal(StringEncodingHint.Plain, _database.Find("key"u8).Form);
     }
 
     [Fact]

@@ -104,12 +104,12 @@ public sealed unsafe class LargeValueTests
         Assert.Equal((0L, 0L, 0L), (start % page, end % page, _source.Taken));
     }
 
-    private static LargeValue Filled(Store store, byte content)
+    private static LargeValueReceiveBuffer Filled(Store store, byte content)
     {
         var value = store.CreateLargeValue(Length);
         value.Memory.Span.Fill(content);
         return value;
     }
 
-    private static ReadOnlySpan<byte> Content(LargeValue value) => new((void*)value.Address, value.Length);
+    private static ReadOnlySpan<byte> Content(LargeValueReceiveBuffer value) => new((void*)value.Address, value.Length);
 }

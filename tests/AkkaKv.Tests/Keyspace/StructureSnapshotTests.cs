@@ -25,7 +25,7 @@ public sealed class StructureSnapshotTests
     {
         using var store = new Store(Databases, hashSeed: 5, guarded: true);
         var random = new Random(seed);
-        var model = new Model(store, random);
+        var model = new StoreContentModel(store, random);
         for (var i = 0; i < Names; i++)
         {
             model.Create(random.Next(Databases), $"key{i}");
@@ -136,19 +136,19 @@ public sealed class StructureSnapshotTests
     private static string Text(ReadOnlySpan<byte> bytes) => Encoding.Latin1.GetString(bytes);
 
     /// <summary>The expected content of every key, as text: type, expiry, and the elements with their values or scores.</summary>
-    private sealed class Model(Store store, Random random)
+    private sealed class StoreContentModel(Store store, Random random)
     {
-        private readonly Dictionary<(int Database, string Key), Content> _keys = [];
+        private readonly Dictionary<(int Database, string Key), ExpectedKeyContent> _keys = [];
 
         public long PartsSeen { get; set; }
 
-        public Dictionary<(int Database, string Key), Content> Copy() => _keys.ToDictionary(pair => pair.Key, pair => pair.Value.Copy());
+        public Dictionary<(int Database, string Key), ExpectedKeyContent> Copy() => _keys.ToDictionary(pair => pair.Key, pair => pair.Value.Copy());
 
         public void Create(int database, string key)
         {
             Remove(database, key);
             var kind = (DataType)random.Next(5);
-            var content = new Content(kind);
+            var content = new ExpectedKeyContent(kind);
             var count = random.Next(3) == 0 ? random.Next(1, 200) : random.Next(500, Fields);
             _keys[(database, key)] = content;
             switch (kind)
@@ -298,7 +298,7 @@ public sealed class StructureSnapshotTests
             }
         }
 
-        private void Change(int database, string key, Content content)
+        private void Change(int database, string key, ExpectedKeyContent content)
         {
             var data = store[database];
             var entry = data.Find(Bytes(key));
@@ -348,7 +348,7 @@ public sealed class StructureSnapshotTests
         }
     }
 
-    private sealed record Content(DataType Type)
+    private sealed record ExpectedKeyContent(DataType Type)
     {
         public List<string> Items { get; init; } = [];
 
@@ -356,22 +356,22 @@ public sealed class StructureSnapshotTests
 
         public long ExpireAtMs { get; set; } = Database.NoExpiry;
 
-        public Content Copy() => this with { Elements = new Dictionary<string, string>(Elements), Items = [.. Items] };
+        public ExpectedKeyContent Copy() => this with { Elements = new Dictionary<string, string>(Elements), Items = [.. Items] };
     }
 
     /// <summary>A snapshot with its expected and its actual contents.</summary>
     private sealed class CollectedSnapshot
     {
         private readonly Store _store;
-        private readonly Model _model;
+        private readonly StoreContentModel _model;
         private readonly StoreSnapshot _snapshot;
-        private readonly Dictionary<(int Database, string Key), Content> _expected;
-        private readonly Dictionary<(int Database, string Key), Content> _found = [];
+        private readonly Dictionary<(int Database, string Key), ExpectedKeyContent> _expected;
+        private readonly Dictionary<(int Database, string Key), ExpectedKeyContent> _found = [];
         private string? _inside;
         private int _pieces;
         private bool _isAbandoned;
 
-        public CollectedSnapshot(Store store, Model model)
+        public CollectedSnapshot(Store store, StoreContentModel model)
         {
             (_store, _model) = (store, model);
             _expected = model.Copy();
@@ -428,7 +428,7 @@ public sealed class StructureSnapshotTests
         private void Whole(int database, Entry entry)
         {
             Assert.Null(_inside);
-            var content = new Content(entry.Type) { ExpireAtMs = entry.ExpireAtMs };
+            var content = new ExpectedKeyContent(entry.Type) { ExpireAtMs = entry.ExpireAtMs };
             Assert.True(_found.TryAdd((database, Text(entry.Key)), content));
             switch (entry.Type)
             {
@@ -474,7 +474,7 @@ public sealed class StructureSnapshotTests
                 case SnapshotPartKind.Start:
                     Assert.Null(_inside);
                     _inside = key;
-                    Assert.True(_found.TryAdd((database, key), new Content(part.Key.Type) { ExpireAtMs = part.Key.ExpireAtMs }));
+                    Assert.True(_found.TryAdd((database, key), new ExpectedKeyContent(part.Key.Type) { ExpireAtMs = part.Key.ExpireAtMs }));
                     break;
                 case SnapshotPartKind.Element:
                     Assert.True(_inside == key, key);

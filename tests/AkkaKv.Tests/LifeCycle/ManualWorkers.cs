@@ -5,7 +5,7 @@ namespace AkkaKv.Tests.LifeCycle;
 /// <summary>Runs short work at once, and timers when the test moves the time.</summary>
 internal sealed class ManualWorkers : IWorkers
 {
-    private readonly List<Delayed> _timers = [];
+    private readonly List<DelayedWorkItem> _timers = [];
     private TimeSpan _now;
 
     public int TimerCount => _timers.Count;
@@ -29,7 +29,7 @@ internal sealed class ManualWorkers : IWorkers
 
     public IDisposable RunAfter(TimeSpan delay, Action work)
     {
-        _timers.Add(new Delayed(_timers, _now + delay, work));
+        _timers.Add(new DelayedWorkItem(_timers, _now + delay, work));
         return _timers[^1];
     }
 
@@ -39,7 +39,7 @@ internal sealed class ManualWorkers : IWorkers
 
     public bool WaitUntil(Func<bool> isDone, TimeSpan timeout) => throw new NotSupportedException();
 
-    private sealed class Delayed(List<Delayed> pending, TimeSpan due, Action work) : IDisposable
+    private sealed class DelayedWorkItem(List<DelayedWorkItem> pending, TimeSpan due, Action work) : IDisposable
     {
         public TimeSpan Due => due;
 

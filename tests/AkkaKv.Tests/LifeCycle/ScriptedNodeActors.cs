@@ -47,8 +47,8 @@ internal sealed class ScriptedNodeActors : INodeActors, IClusterActorSystem, INo
 
     public void HandOver(Action done) => Open("hand over", _ => done());
 
-    public void Save(PrepareStop how, Action<StopAnswer> answered) =>
-        Open(how.IsForced ? "final save" : "save", unsaved => answered(new StopAnswer((string?)unsaved)));
+    public void Save(PrepareStop how, Action<PrepareStopResult> answered) =>
+        Open(how.IsForced ? "final save" : "save", unsaved => answered(new PrepareStopResult((string?)unsaved)));
 
     public void Drain(Action drained) => Open("drain", _ => drained());
 

@@ -10,10 +10,10 @@ public sealed class ExportStateTests
     [Fact]
     public void A_move_succeeds_only_after_the_sentinels_were_asked_to_complete_it()
     {
-        Assert.Throws<InvalidOperationException>(() => At(HandingOver).End(new MoveOutcome.Succeeded(), now: 0));
+        Assert.Throws<InvalidOperationException>(() => At(HandingOver).End(new MoveOutcome.MoveSucceeded(), now: 0));
 
         var state = At(Deciding);
-        state.End(new MoveOutcome.Succeeded(), now: 0);
+        state.End(new MoveOutcome.MoveSucceeded(), now: 0);
         Assert.Equal("success", state.Name);
     }
 
@@ -28,7 +28,7 @@ public sealed class ExportStateTests
     public void A_move_that_is_not_in_the_slot_map_is_over_when_it_is_given_up()
     {
         var state = At(Announcing);
-        state.GiveUp(new MoveOutcome.Cancelled(), now: 0);
+        state.GiveUp(new MoveOutcome.MoveCancelled(), now: 0);
         Assert.Equal((Over, "cancelled"), (state.Stage, state.Name));
     }
 
@@ -36,9 +36,9 @@ public sealed class ExportStateTests
     public void A_move_that_was_given_up_too_late_still_succeeds()
     {
         var state = At(Deciding);
-        state.GiveUp(new MoveOutcome.Failed("the lease has ended"), now: 0);
+        state.GiveUp(new MoveOutcome.MoveFailed("the lease has ended"), now: 0);
         Assert.Equal("cancelling", state.Name);
-        state.End(new MoveOutcome.Succeeded(), now: 0);
+        state.End(new MoveOutcome.MoveSucceeded(), now: 0);
         Assert.Equal("success", state.Name);
     }
 
@@ -46,7 +46,7 @@ public sealed class ExportStateTests
     public void A_failure_is_no_cancellation_whatever_its_reason_says()
     {
         var state = At(Copying);
-        state.End(new MoveOutcome.Failed(new MoveOutcome.Cancelled().Reason), now: 0);
+        state.End(new MoveOutcome.MoveFailed(new MoveOutcome.MoveCancelled().Reason), now: 0);
         Assert.Equal("failed", state.Name);
     }
 

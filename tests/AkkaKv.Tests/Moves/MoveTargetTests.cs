@@ -31,7 +31,7 @@ public sealed class MoveTargetTests
     [InlineData(1000, "volatile-ttl", 450L)]
     public void A_target_has_room_up_to_its_limit_and_a_cache_makes_room(long limit, string policy, long? room)
     {
-        var target = TargetFacts.Read(
+        var target = MoveTargetInfo.Read(
             $"$99\r\n# Memory\r\nused_memory:800\r\nused_memory_dataset:600\r\nmaxmemory:{limit}\r\nmaxmemory_policy:{policy}\r\n"
                 + $"mem_not_counted_for_evict:100\r\n"
             + "# Keyspace\r\ndb0:keys=8,expires=2,avg_ttl=0\r\n\r\n");
@@ -62,7 +62,7 @@ public sealed class MoveTargetTests
     [InlineData(512, 65536, 128)]
     [InlineData(10, 65536, 64)]
     public void Writes_that_wait_for_the_copy_are_bounded_by_the_memory_limits(long maxMemory, long systemMemory, long bound) =>
-        Assert.Equal(bound * MiB, MoveFeed.StreamBytesMax(maxMemory * MiB, systemMemory * MiB));
+        Assert.Equal(bound * MiB, SlotMoveSender.StreamBytesMax(maxMemory * MiB, systemMemory * MiB));
 
     [Fact]
     public void A_refusal_is_reported_with_the_count_that_includes_it()

@@ -4,15 +4,15 @@ namespace AkkaKv.Tests.Moves;
 
 public sealed class SourceTermTests
 {
-    private readonly SourceTerm _term = new();
+    private readonly SourceMasterTermGuard _term = new();
 
     [Fact]
     public void A_master_that_does_not_serve_takes_no_step_and_gives_the_move_up()
     {
         Assert.False(_term.Allows(null, 0));
         Assert.Null(_term.Failure);
-        Assert.False(_term.Allows(null, SourceTerm.PauseMaxMs));
-        Assert.Equal(SourceTerm.NotServing, _term.Failure);
+        Assert.False(_term.Allows(null, SourceMasterTermGuard.PauseMaxMs));
+        Assert.Equal(SourceMasterTermGuard.NotServing, _term.Failure);
     }
 
     [Fact]
@@ -21,7 +21,7 @@ public sealed class SourceTermTests
         Assert.True(_term.Allows(3, 0));
         Assert.False(_term.Allows(null, 100));
         Assert.True(_term.Allows(3, 200));
-        Assert.False(_term.Allows(null, 100 + SourceTerm.PauseMaxMs));
+        Assert.False(_term.Allows(null, 100 + SourceMasterTermGuard.PauseMaxMs));
         Assert.Null(_term.Failure);
     }
 

@@ -50,7 +50,7 @@ public sealed class DisconnectReadAheadTests
         Assert.False(pair.Io.HasPeerEnded);
     }
 
-    private sealed record ConnectionPair(Socket Peer, Socket Accepted, FakeSocketOwner Owner, EventArgsIo Io) : IDisposable
+    private sealed record ConnectionPair(Socket Peer, Socket Accepted, FakeSocketOwner Owner, AsyncEventArgsSocketIo Io) : IDisposable
     {
         public static async Task<ConnectionPair> OpenAsync()
         {
@@ -61,7 +61,7 @@ public sealed class DisconnectReadAheadTests
             await peer.ConnectAsync(listener.LocalEndPoint!);
             var accepted = await listener.AcceptAsync();
             var owner = new FakeSocketOwner();
-            return new ConnectionPair(peer, accepted, owner, new EventArgsIo(accepted, owner));
+            return new ConnectionPair(peer, accepted, owner, new AsyncEventArgsSocketIo(accepted, owner));
         }
 
         public void Dispose()

@@ -66,7 +66,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         var announcement = earlier with
         {
             ClusterId = ClusterIds.Pending,
-            Witness = new DataNodeEvidence("shard1", 3, HasQuorum: true, 7),
+            Witness = new ClusterHistoryEvidence("shard1", 3, HasQuorum: true, 7),
             AsksForSettings = true,
             Zone = "a",
         };

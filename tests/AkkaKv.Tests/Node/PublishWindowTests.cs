@@ -17,9 +17,9 @@ public sealed class PublishWindowTests
     [Fact]
     public void Messages_for_a_node_that_confirms_nothing_are_dropped_beyond_the_bound_until_it_does()
     {
-        var window = new PublishWindow();
-        Assert.Equal(PublishWindow.BytesMax / Megabyte, Enumerable.Range(0, 100).Count(_ => window.TrySend(Megabyte)));
-        Assert.Equal(100 - (PublishWindow.BytesMax / Megabyte), window.TakeDropped());
+        var window = new PublishFlowControl();
+        Assert.Equal(PublishFlowControl.BytesMax / Megabyte, Enumerable.Range(0, 100).Count(_ => window.TrySend(Megabyte)));
+        Assert.Equal(100 - (PublishFlowControl.BytesMax / Megabyte), window.TakeDropped());
 
         // The first probe is lost.
         Assert.NotNull(window.TakeProbe(again: false));
@@ -51,7 +51,7 @@ public sealed class PublishWindowTests
             Deadline);
 
         var message = new MessagePublished([1], new byte[Megabyte], "a", AtReplica: false);
-        for (long sent = 0; sent < PublishWindow.BytesMax + (8 * Megabyte); sent += Megabyte)
+        for (long sent = 0; sent < PublishFlowControl.BytesMax + (8 * Megabyte); sent += Megabyte)
         {
             node.Tell(message, sender.TestActor);
             Assert.Equal(Megabyte, (await receiver.FishForMessageAsync<MessagePublished>(received => received.Payload.Length > 0, Deadline)).Payload.Length);

@@ -39,7 +39,7 @@ public sealed class RespCallTests : IDisposable
         }
 
         RespOutcome outcome = await Outcome;
-        Assert.Equal(CallStage.Answered, outcome.Stage);
+        Assert.Equal(RespCallStage.Answered, outcome.Stage);
         Assert.Equal(["+OK\r\n", "*2\r\n$2\r\nab\r\n:1\r\n"], outcome.Replies.Select(Encoding.ASCII.GetString));
     }
 
@@ -97,7 +97,7 @@ public sealed class RespCallTests : IDisposable
         using NetworkStream peer = await AcceptAsync();
         peer.Write("hello\r\n+a very long line"u8);
         RespOutcome outcome = await Outcome;
-        Assert.NotEqual(CallStage.Answered, outcome.Stage);
+        Assert.NotEqual(RespCallStage.Answered, outcome.Stage);
         Assert.Equal("hello\r\n", Encoding.ASCII.GetString(Assert.Single(outcome.Replies)));
     }
 

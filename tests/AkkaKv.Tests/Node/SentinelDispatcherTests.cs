@@ -14,7 +14,7 @@ public sealed class SentinelDispatcherTests() : TestKit(ActorSystemConfiguration
     [Fact]
     public async Task A_heartbeat_is_handled_on_the_receiving_thread_and_its_follow_up_work_is_not()
     {
-        var actor = Sys.ActorOf(Props.Create(() => new Reporter(TestActor)).WithDispatcher(ActorSystemConfiguration.SentinelDispatcher));
+        var actor = Sys.ActorOf(Props.Create(() => new ThreadReporterActor(TestActor)).WithDispatcher(ActorSystemConfiguration.SentinelDispatcher));
 
         // The pool runs the actor until it has started.
         await AwaitConditionAsync(
@@ -31,7 +31,7 @@ public sealed class SentinelDispatcherTests() : TestKit(ActorSystemConfiguration
             TimeSpan.FromMilliseconds(10));
     }
 
-    private sealed class Reporter(IActorRef test) : UntypedActor
+    private sealed class ThreadReporterActor(IActorRef test) : UntypedActor
     {
         protected override void OnReceive(object message)
         {

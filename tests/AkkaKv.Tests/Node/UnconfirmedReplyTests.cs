@@ -21,8 +21,8 @@ public sealed class UnconfirmedReplyTests : IDisposable
 
     private readonly SteppedMachine _machine = new();
     private readonly TestNode _node = new();
-    private readonly Quorum _quorum = new();
-    private readonly Mailbox _keyspace = new();
+    private readonly ControlledReplyQuorum _quorum = new();
+    private readonly FakeKeyspaceMailbox _keyspace = new();
     private readonly BusyScriptResponder _desk;
     private readonly KeyspaceTurn _turn;
 
@@ -146,7 +146,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
     {
         var socket = new MemorySocket();
         var connection = new ClientConnection(socket, new ClientContext(
-            _keyspace, new Mailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers(), new RequestRound(_machine.Machine.Network, _keyspace)));
+            _keyspace, new FakeKeyspaceMailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers(), new RequestRound(_machine.Machine.Network, _keyspace)));
         InTurn(() => connection.Begin(_turn));
         socket.Arrive(requests);
         RunPosted();
@@ -170,14 +170,14 @@ public sealed class UnconfirmedReplyTests : IDisposable
         _turn.End();
     }
 
-    private sealed class Mailbox : IMailbox
+    private sealed class FakeKeyspaceMailbox : IMailbox
     {
         public Queue<object> Messages { get; } = new();
 
         public void Post(object message) => Messages.Enqueue(message);
     }
 
-    private sealed class Quorum : IReplyQuorum
+    private sealed class ControlledReplyQuorum : IReplyQuorum
     {
         public bool IsOn => true;
 

@@ -58,7 +58,7 @@ public sealed class UpstreamClientTests : IDisposable
         RunKeyspace();
         _outside.Socket.Arrive("*1\r\n$4\r\nPING\r\n");
 
-        while (_outside.ToLink.Peek() is not UpstreamMessage.Received)
+        while (_outside.ToLink.Peek() is not UpstreamMessage.MasterBytesReceived)
         {
             _outside.Link.Handle((UpstreamMessage)_outside.ToLink.Dequeue());
         }
@@ -83,7 +83,7 @@ public sealed class UpstreamClientTests : IDisposable
             RunLink();
         }
 
-        Assert.IsType<UpstreamWork.Adopt>(Assert.Single(_outside.ToKeyspace));
+        Assert.IsType<MasterLinkKeyspaceWork.InstallMasterSnapshot>(Assert.Single(_outside.ToKeyspace));
     }
 
     private void RunLink()
@@ -102,7 +102,7 @@ public sealed class UpstreamClientTests : IDisposable
         }
     }
 
-    private sealed class Inbox : Queue<object>, IMailbox
+    private sealed class QueueMailbox : Queue<object>, IMailbox
     {
         public void Post(object message) => Enqueue(message);
     }
@@ -111,9 +111,9 @@ public sealed class UpstreamClientTests : IDisposable
     {
         public MemorySocket Socket { get; } = new();
 
-        public Inbox ToKeyspace { get; } = new();
+        public QueueMailbox ToKeyspace { get; } = new();
 
-        public Inbox ToLink { get; } = new();
+        public QueueMailbox ToLink { get; } = new();
 
         public UpstreamClient Link { get; private set; } = null!;
 

@@ -135,7 +135,7 @@ internal static class RandomStore
                 stream.View.LastId.TryNext(out id);
             }
 
-            stream.Add(id, new Fields(random));
+            stream.Add(id, new RandomStreamEntryFields(random));
             ids.Add(id);
         }
 
@@ -189,7 +189,7 @@ internal static class RandomStore
 
     private static byte[] Bytes(string text) => Encoding.ASCII.GetBytes(text);
 
-    private sealed class Fields(Random random) : IStreamFields
+    private sealed class RandomStreamEntryFields(Random random) : IStreamFields
     {
         private readonly byte[][] _texts = [.. Enumerable.Range(0, random.Next(1, 4) * 2).Select(number => number == 0 ? Bytes("name") : Text(random))];
 

@@ -115,7 +115,7 @@ public sealed class StreamSnapshotTests
 
     private static byte[] Payload(Store store, ReadOnlySpan<byte> key) => DumpPayload.Create(store[0].Find(key), compress: false).ToArray();
 
-    private static void Add(StreamEditor stream) => stream.Add(new StreamId(stream.View.LastId.Ms + 1, 0), default(OneField));
+    private static void Add(StreamEditor stream) => stream.Add(new StreamId(stream.View.LastId.Ms + 1, 0), default(ConstantStreamField));
 
     private static void Change(StreamEditor stream, Random random)
     {
@@ -173,7 +173,7 @@ public sealed class StreamSnapshotTests
         }
     }
 
-    private readonly struct OneField : IStreamFields
+    private readonly struct ConstantStreamField : IStreamFields
     {
         public int Count => 1;
 

@@ -87,7 +87,7 @@ public sealed class RequestParserTests
     public void A_request_reads_the_same_however_its_bytes_arrive(string input, string expected)
     {
         byte[] bytes = Encoding.Latin1.GetBytes(input);
-        foreach (int[] ends in Segmentation.Of(bytes.Length))
+        foreach (int[] ends in InputSplits.Of(bytes.Length))
         {
             Assert.Equal(expected, Run(bytes, ends));
         }
@@ -101,7 +101,7 @@ public sealed class RequestParserTests
     public void Clients_that_have_not_authenticated_may_only_send_little(string input, string expected)
     {
         byte[] bytes = Encoding.Latin1.GetBytes(input);
-        foreach (int[] ends in Segmentation.Of(bytes.Length))
+        foreach (int[] ends in InputSplits.Of(bytes.Length))
         {
             Assert.Equal(expected, Run(bytes, ends, unauthenticated: true));
         }

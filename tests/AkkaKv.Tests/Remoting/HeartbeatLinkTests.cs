@@ -105,7 +105,7 @@ public sealed class HeartbeatLinkTests
         var connection = new NodeAssociation(node.Address, address, near.GetStream(), frameLengthMax: 1000, TimeSpan.FromMilliseconds(10), _ => { }, link);
         connection.ReadHandlerSource.SetResult(new ActorHandleEventListener(node.TestActor));
         link.OnUsed(connection);
-        await Frames.WriteAsync(far.GetStream(), HeartbeatFrames.Offer, CancellationToken.None);
+        await LengthPrefixedFrames.WriteAsync(far.GetStream(), HeartbeatFrames.Offer, CancellationToken.None);
         await node.AwaitConditionAsync(() => Task.FromResult(connection.TakesHeartbeats), Deadline, TimeSpan.FromMilliseconds(10));
 
         link.At("target").Tell(Beat(1), ActorRefs.NoSender);

@@ -45,11 +45,11 @@ public sealed class HyperionOnDemandTests : IDisposable
         var serializer = settingsOfName.Length == 0
             ? new HyperionOnDemand(_system)
             : new HyperionOnDemand(_system, ConfigurationFactory.ParseString(settingsOfName));
-        var unlisted = new HyperionSerializer(_system, ConfigurationFactory.ParseString("version-tolerance = false")).ToBinary(new Unlisted(1));
+        var unlisted = new HyperionSerializer(_system, ConfigurationFactory.ParseString("version-tolerance = false")).ToBinary(new UnlistedMessage(1));
 
         Assert.Contains(
             "type that is not listed", Assert.Throws<SerializationException>(() => serializer.FromBinary(unlisted, "")).Message, StringComparison.Ordinal);
-        Assert.Throws<SerializationException>(() => serializer.ToBinary(new Unlisted(1)));
+        Assert.Throws<SerializationException>(() => serializer.ToBinary(new UnlistedMessage(1)));
     }
 
     [Fact]
@@ -108,5 +108,5 @@ public sealed class HyperionOnDemandTests : IDisposable
 
     private object Read(byte[] bytes) => _system.Serialization.Deserialize(bytes, _serializer.Identifier, "");
 
-    private sealed record Unlisted(int Number);
+    private sealed record UnlistedMessage(int Number);
 }

@@ -18,7 +18,7 @@ public sealed class NodeAssociationTests
         Assert.True(association.Write(ByteString.CopyFrom(new byte[100])));
 
         Assert.Equal([101], dropped);
-        Assert.Equal(Frames.HeaderLength + 100, sent.Length);
+        Assert.Equal(LengthPrefixedFrames.HeaderLength + 100, sent.Length);
         Assert.Equal(100, BinaryPrimitives.ReadInt32LittleEndian(sent.ToArray()));
     }
 }

@@ -51,9 +51,9 @@ public sealed class NodeHandshakeTests
     {
         var (near, far) = Connect();
         var answering = Record.ExceptionAsync(() => new NodeHandshake("a secret", Called).AnswerAsync(far, null, default));
-        await Frames.WriteAsync(near, [1, .. "AKKA"u8, 1, 27, .. "akka.tcp://nodes@10.0.0.1:1"u8, .. new byte[60]], default);
+        await LengthPrefixedFrames.WriteAsync(near, [1, .. "AKKA"u8, 1, 27, .. "akka.tcp://nodes@10.0.0.1:1"u8, .. new byte[60]], default);
 
-        Assert.Equal([5, (byte)RefusalReason.OtherVersion], await Frames.ReadAsync(near, 100, default).WaitAsync(Deadline));
+        Assert.Equal([5, (byte)RefusalReason.OtherVersion], await LengthPrefixedFrames.ReadAsync(near, 100, default).WaitAsync(Deadline));
         Assert.Contains("versions of AkkaKv that cannot be in one cluster", (await answering.WaitAsync(Deadline))!.Message);
     }
 

@@ -145,9 +145,9 @@ public sealed class FailoverCoordinatorTests
         {
             FailoverEffect.PauseWrites => "pause",
             FailoverEffect.ResumeWrites => "resume",
-            FailoverEffect.TakeRoleBack => "take back",
-            FailoverEffect.FollowTarget target => $"follow {target.Host}:{target.Port}",
-            FailoverEffect.Announce announce => $"say {announce.Text}",
+            FailoverEffect.ResumeMasterRole => "take back",
+            FailoverEffect.ReplicateFromFailoverTarget target => $"follow {target.Host}:{target.Port}",
+            FailoverEffect.LogFailoverMessage announce => $"say {announce.Text}",
             _ => throw new InvalidOperationException($"{effect}"),
         })];
         _outbox.Clear();

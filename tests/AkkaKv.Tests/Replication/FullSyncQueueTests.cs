@@ -165,9 +165,9 @@ public sealed class FullSyncQueueTests
     {
         List<string> taken = [.. _outbox.Select(effect => effect switch
         {
-            FullSyncEffect.Begin begin => $"begin {string.Join(' ', begin.Replicas)}",
-            FullSyncEffect.WritePiece write => $"write {string.Join(' ', write.Replicas)}",
-            FullSyncEffect.Drop drop => $"drop {drop.Replica}: {drop.Reason}",
+            FullSyncEffect.BeginFullSyncSnapshot begin => $"begin {string.Join(' ', begin.Replicas)}",
+            FullSyncEffect.WriteSnapshotPiece write => $"write {string.Join(' ', write.Replicas)}",
+            FullSyncEffect.DisconnectReplica drop => $"drop {drop.Replica}: {drop.Reason}",
             _ => "abandon",
         })];
         _outbox.Clear();

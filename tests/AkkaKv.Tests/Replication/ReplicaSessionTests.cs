@@ -17,13 +17,13 @@ public sealed class ReplicaSessionTests
         var session = NewSession(capa: ["eof", "psync2"]);
         Assert.Equal(
             [$"send +CONTINUE {Id}\r\n", "state online", "stream"],
-            Step(session, 0, new ReplicaInput.Decided(SyncDecision.Continue(7), Id, 9)));
+            Step(session, 0, new ReplicaInput.PsyncDecided(SyncDecision.Continue(7), Id, 9)));
         Assert.Equal(7, session.AckedOffset);
     }
 
     [Fact]
     public void A_replica_that_cannot_learn_a_new_id_is_not_sent_one() =>
-        Assert.Equal("send +CONTINUE\r\n", Step(NewSession(), 0, new ReplicaInput.Decided(SyncDecision.Continue(7), Id, 9))[0]);
+        Assert.Equal("send +CONTINUE\r\n", Step(NewSession(), 0, new ReplicaInput.PsyncDecided(SyncDecision.Continue(7), Id, 9))[0]);
 
     [Fact]
     public void A_full_synchronisation_with_end_mark_streams_only_after_the_replica_confirmed_it()
@@ -32,9 +32,9 @@ public sealed class ReplicaSessionTests
         Assert.Equal([$"send +FULLRESYNC {Id} 9\r\n", "state wait_bgsave"], Step(session, 0, Full(9)));
         Assert.Equal([$"send $EOF:{Mark}\r\n", "state send_bulk", "snapshot"], Step(session, 1, new ReplicaInput.SnapshotReady(123, Mark)));
         Assert.Equal([$"send {Mark}", "state online"], Step(session, 2, ReplicaInput.SnapshotSent.Instance));
-        Assert.Equal(["stream", "acked 9"], Step(session, 3, new ReplicaInput.Acked(9)));
-        Assert.Equal(["acked 20"], Step(session, 4, new ReplicaInput.Acked(20)));
-        Assert.Equal(["acked 20"], Step(session, 5, new ReplicaInput.Acked(10)));
+        Assert.Equal(["stream", "acked 9"], Step(session, 3, new ReplicaInput.ReplicaAckReceived(9)));
+        Assert.Equal(["acked 20"], Step(session, 4, new ReplicaInput.ReplicaAckReceived(20)));
+        Assert.Equal(["acked 20"], Step(session, 5, new ReplicaInput.ReplicaAckReceived(10)));
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class ReplicaSessionTests
         Assert.Equal(["state wait_bgsave"], Step(session, 0, Full(9)));
         Step(session, 1, new ReplicaInput.SnapshotReady(5, Mark));
         Step(session, 2, ReplicaInput.SnapshotSent.Instance);
-        Assert.Empty(Step(session, 100_000, new ReplicaInput.Tick(0, false)));
+        Assert.Empty(Step(session, 100_000, new ReplicaInput.ReplicaSessionTick(0, false)));
     }
 
     [Fact]
@@ -73,10 +73,10 @@ public sealed class ReplicaSessionTests
     {
         var session = NewSession();
         Step(session, 0, Full(9));
-        Assert.Empty(Step(session, 999, new ReplicaInput.Tick(0, false)));
-        Assert.Equal(["send \n"], Step(session, 1000, new ReplicaInput.Tick(0, false)));
-        Assert.Empty(Step(session, 1999, new ReplicaInput.Tick(0, false)));
-        Assert.Equal(["send \n"], Step(session, 2000, new ReplicaInput.Tick(0, false)));
+        Assert.Empty(Step(session, 999, new ReplicaInput.ReplicaSessionTick(0, false)));
+        Assert.Equal(["send \n"], Step(session, 1000, new ReplicaInput.ReplicaSessionTick(0, false)));
+        Assert.Empty(Step(session, 1999, new ReplicaInput.ReplicaSessionTick(0, false)));
+        Assert.Equal(["send \n"], Step(session, 2000, new ReplicaInput.ReplicaSessionTick(0, false)));
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class ReplicaSessionTests
     {
         var session = NewSession(capa: ["eof"]);
         Assert.Equal(["state wait_bgsave"], Step(session, 0, ReplicaInput.WaitingForSnapshot.Instance));
-        Assert.Equal(["send \n"], Step(session, 1000, new ReplicaInput.Tick(0, false)));
+        Assert.Equal(["send \n"], Step(session, 1000, new ReplicaInput.ReplicaSessionTick(0, false)));
         Assert.Equal([$"send +FULLRESYNC {Id} 9\r\n", "state wait_bgsave"], Step(session, 1500, Full(9)));
         Assert.Equal("snapshot", Step(session, 1500, new ReplicaInput.SnapshotReady(null, Mark))[^1]);
     }
@@ -93,11 +93,11 @@ public sealed class ReplicaSessionTests
     public void Silence_closes_the_link_and_any_sign_of_life_prevents_it()
     {
         var session = NewSession();
-        Step(session, 0, new ReplicaInput.Decided(SyncDecision.Continue(7), Id, 9));
-        Step(session, 4000, ReplicaInput.Alive.Instance);
-        Assert.Empty(Step(session, 8999, new ReplicaInput.Tick(0, false)));
-        Assert.Equal(["state closed", "close: timed out, streaming"], Step(session, 9000, new ReplicaInput.Tick(0, false)));
-        Assert.Empty(Step(session, 9001, new ReplicaInput.Tick(0, false)));
+        Step(session, 0, new ReplicaInput.PsyncDecided(SyncDecision.Continue(7), Id, 9));
+        Step(session, 4000, ReplicaInput.KeepAliveReceived.Instance);
+        Assert.Empty(Step(session, 8999, new ReplicaInput.ReplicaSessionTick(0, false)));
+        Assert.Equal(["state closed", "close: timed out, streaming"], Step(session, 9000, new ReplicaInput.ReplicaSessionTick(0, false)));
+        Assert.Empty(Step(session, 9001, new ReplicaInput.ReplicaSessionTick(0, false)));
         Assert.Equal(long.MaxValue, session.NextDeadline);
     }
 
@@ -107,22 +107,22 @@ public sealed class ReplicaSessionTests
         var session = NewSession();
         Step(session, 0, Full(9));
         Step(session, 10_000, new ReplicaInput.SnapshotReady(123, Mark));
-        Step(session, 14_000, ReplicaInput.Progressed.Instance);
-        Assert.Empty(Step(session, 18_999, new ReplicaInput.Tick(0, false)));
-        Assert.Equal(["state closed", "close: timed out, full resynchronisation"], Step(session, 19_000, new ReplicaInput.Tick(0, false)));
+        Step(session, 14_000, ReplicaInput.SnapshotProgressed.Instance);
+        Assert.Empty(Step(session, 18_999, new ReplicaInput.ReplicaSessionTick(0, false)));
+        Assert.Equal(["state closed", "close: timed out, full resynchronisation"], Step(session, 19_000, new ReplicaInput.ReplicaSessionTick(0, false)));
     }
 
     [Fact]
     public void A_replica_behind_the_soft_limit_is_closed_only_if_it_stays_so()
     {
         var session = NewSession();
-        Step(session, 0, new ReplicaInput.Decided(SyncDecision.Continue(7), Id, 9));
-        Assert.Empty(Step(session, 1000, new ReplicaInput.Tick(101, false)));
-        Assert.Empty(Step(session, 2000, new ReplicaInput.Tick(100, false)));
-        Assert.Empty(Step(session, 3000, new ReplicaInput.Tick(500, false)));
-        Step(session, 5000, new ReplicaInput.Acked(8));
-        Assert.Empty(Step(session, 5999, new ReplicaInput.Tick(500, false)));
-        Assert.Equal("close: it was behind by more than 100 bytes for 3000 ms", Step(session, 6000, new ReplicaInput.Tick(500, false))[^1]);
+        Step(session, 0, new ReplicaInput.PsyncDecided(SyncDecision.Continue(7), Id, 9));
+        Assert.Empty(Step(session, 1000, new ReplicaInput.ReplicaSessionTick(101, false)));
+        Assert.Empty(Step(session, 2000, new ReplicaInput.ReplicaSessionTick(100, false)));
+        Assert.Empty(Step(session, 3000, new ReplicaInput.ReplicaSessionTick(500, false)));
+        Step(session, 5000, new ReplicaInput.ReplicaAckReceived(8));
+        Assert.Empty(Step(session, 5999, new ReplicaInput.ReplicaSessionTick(500, false)));
+        Assert.Equal("close: it was behind by more than 100 bytes for 3000 ms", Step(session, 6000, new ReplicaInput.ReplicaSessionTick(500, false))[^1]);
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class ReplicaSessionTests
     {
         var session = NewSession();
         Step(session, 0, Full(9));
-        Assert.StartsWith("close: the part of the stream that it needs is no longer kept", Step(session, 1, new ReplicaInput.Tick(1, true))[^1]);
+        Assert.StartsWith("close: the part of the stream that it needs is no longer kept", Step(session, 1, new ReplicaInput.ReplicaSessionTick(1, true))[^1]);
     }
 
     [Fact]
@@ -153,7 +153,7 @@ public sealed class ReplicaSessionTests
     public void REPLCONF_answers_as_redis_does(string option, string value, string? error) =>
         Assert.Equal(error, new ReplicaHandshake().Apply(Encoding.ASCII.GetBytes(option), Encoding.ASCII.GetBytes(value)));
 
-    private static ReplicaInput.Decided Full(long offset) => new(SyncDecision.Full(FullSyncReason.OtherHistory), Id, offset);
+    private static ReplicaInput.PsyncDecided Full(long offset) => new(SyncDecision.Full(FullSyncReason.OtherHistory), Id, offset);
 
     private static ReplicaSession NewSession(bool isOldForm = false, params string[] capa)
     {
@@ -175,10 +175,10 @@ public sealed class ReplicaSessionTests
 
     private static string Describe(ReplicaEffect effect) => effect switch
     {
-        ReplicaEffect.Send send => $"send {Encoding.ASCII.GetString(send.Bytes.Span)}",
-        ReplicaEffect.StateChanged changed => $"state {changed.State.InfoName()}",
-        ReplicaEffect.Acknowledged acknowledged => $"acked {acknowledged.Offset}",
-        ReplicaEffect.Close close => $"close{(close.AfterSending ? " after sending" : "")}: {close.Reason}",
+        ReplicaEffect.SendBytesToReplica send => $"send {Encoding.ASCII.GetString(send.Bytes.Span)}",
+        ReplicaEffect.ReplicaStateChanged changed => $"state {changed.State.InfoName()}",
+        ReplicaEffect.ReplicaOffsetAcknowledged acknowledged => $"acked {acknowledged.Offset}",
+        ReplicaEffect.CloseReplicaLink close => $"close{(close.AfterSending ? " after sending" : "")}: {close.Reason}",
         ReplicaEffect.SendSnapshot => "snapshot",
         _ => "stream",
     };

@@ -41,7 +41,7 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
 
         if (_session is not null && !IsClosed && (_cursor!.IsOverrun || now >= _session.NextDeadline))
         {
-            Step(now, new ReplicaInput.Tick(master.History.Offset - _cursor.Offset, _cursor.IsOverrun));
+            Step(now, new ReplicaInput.ReplicaSessionTick(master.History.Offset - _cursor.Offset, _cursor.IsOverrun));
         }
 
         return Stream() || received.Length > 0;
@@ -93,7 +93,7 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
                 Reply(words[^1] == master.Password ? "+OK\r\n" : "-WRONGPASS invalid username-password pair or user is disabled.\r\n");
                 break;
             case ["REPLCONF", "ACK", var offset]:
-                Step(now, new ReplicaInput.Acked(long.Parse(offset)));
+                Step(now, new ReplicaInput.ReplicaAckReceived(long.Parse(offset)));
                 break;
             case ["REPLCONF", ..]:
                 for (var index = 1; index < words.Length; index += 2)
@@ -128,7 +128,7 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
         _session = new ReplicaSession(_handshake, false, master.ReplicaSettings);
         _cursor = master.History.Buffer.OpenCursor(decision.IsContinue ? decision.Offset : master.History.Offset, master.ReplicaSettings.LagHardMax);
         master.Roster.Add(number, "127.0.0.1", _handshake.ListeningPort, now);
-        Step(now, new ReplicaInput.Decided(decision, master.History.Id, master.History.Offset));
+        Step(now, new ReplicaInput.PsyncDecided(decision, master.History.Id, master.History.Offset));
         if (!decision.IsContinue)
         {
             Step(now, new ReplicaInput.SnapshotReady(_snapshot.Length, EndMark));
@@ -154,7 +154,7 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
     {
         switch (effect)
         {
-            case ReplicaEffect.Send send:
+            case ReplicaEffect.SendBytesToReplica send:
                 link.SendToReplica(send.Bytes.Span);
                 break;
             case ReplicaEffect.SendSnapshot:
@@ -164,13 +164,13 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
             case ReplicaEffect.StartStream:
                 _streams = true;
                 break;
-            case ReplicaEffect.StateChanged changed:
+            case ReplicaEffect.ReplicaStateChanged changed:
                 master.Roster.Change(number, changed.State, now);
                 break;
-            case ReplicaEffect.Acknowledged acknowledged:
+            case ReplicaEffect.ReplicaOffsetAcknowledged acknowledged:
                 master.Roster.Acknowledge(number, acknowledged.Offset, now);
                 break;
-            case ReplicaEffect.Close:
+            case ReplicaEffect.CloseReplicaLink:
                 Close();
                 break;
         }

@@ -23,7 +23,7 @@ internal sealed class TestUplink
     {
         (_node, _connect) = (node, connect);
         _core = new UpstreamLink(settings);
-        Step(now, UpstreamInput.Start.Instance);
+        Step(now, UpstreamInput.StartReplicating.Instance);
     }
 
     public UpstreamState State => _core.State;
@@ -38,7 +38,7 @@ internal sealed class TestUplink
         var isDue = now >= _core.NextDeadline;
         if (isDue)
         {
-            Step(now, UpstreamInput.Tick.Instance);
+            Step(now, UpstreamInput.UpstreamTimerTick.Instance);
         }
 
         if (_link is null)
@@ -56,14 +56,14 @@ internal sealed class TestUplink
         {
             link.Close();
             _link = null;
-            Step(now, new UpstreamInput.Disconnected("the connection is lost"));
+            Step(now, new UpstreamInput.DisconnectedFromMaster("the connection is lost"));
             return true;
         }
 
         return isDue || bytes.Length > 0;
     }
 
-    public void Stop(long now) => Step(now, UpstreamInput.Stop.Instance);
+    public void Stop(long now) => Step(now, UpstreamInput.StopReplicating.Instance);
 
     private void Receive(long now, ReadOnlyMemory<byte> bytes)
     {
@@ -109,7 +109,7 @@ internal sealed class TestUplink
             }
 
             _node.History.Buffer.Append(raw);
-            Step(now, asksForAck ? new UpstreamInput.AckRequested(_node.History.Offset) : new UpstreamInput.Applied(_node.History.Offset));
+            Step(now, asksForAck ? new UpstreamInput.AckRequested(_node.History.Offset) : new UpstreamInput.OffsetApplied(_node.History.Offset));
         }
 
         _stream = _stream[consumed..];
@@ -129,35 +129,35 @@ internal sealed class TestUplink
     {
         switch (effect)
         {
-            case UpstreamEffect.AskPosition:
-                Step(now, new UpstreamInput.Position(_node.History.Id, _node.History.Offset));
+            case UpstreamEffect.RequestReplicationPosition:
+                Step(now, new UpstreamInput.ReplicationPositionReported(_node.History.Id, _node.History.Offset));
                 break;
-            case UpstreamEffect.Connect:
+            case UpstreamEffect.ConnectToMaster:
                 _link = _connect();
-                Step(now, _link is null ? new UpstreamInput.Disconnected("connection refused") : UpstreamInput.Connected.Instance);
+                Step(now, _link is null ? new UpstreamInput.DisconnectedFromMaster("connection refused") : UpstreamInput.ConnectedToMaster.Instance);
                 break;
-            case UpstreamEffect.Disconnect:
+            case UpstreamEffect.DisconnectFromMaster:
                 _link?.Close();
                 _link = null;
                 break;
-            case UpstreamEffect.Send send:
+            case UpstreamEffect.SendBytesToMaster send:
                 _link?.SendToMaster(send.Bytes.Span);
                 break;
-            case UpstreamEffect.BeginLoad begin:
+            case UpstreamEffect.BeginSnapshotLoad begin:
                 _promised = (begin.Id, begin.Offset);
                 _load = [];
                 break;
-            case UpstreamEffect.Load load:
+            case UpstreamEffect.LoadSnapshotBytes load:
                 _load!.AddRange(load.Bytes.Span);
                 break;
-            case UpstreamEffect.AbandonLoad:
+            case UpstreamEffect.AbandonSnapshotLoad:
                 _load = null;
                 break;
-            case UpstreamEffect.EndLoad:
+            case UpstreamEffect.FinishSnapshotLoad:
                 _node.Adopt(_load!.ToArray(), _promised.Id, _promised.Offset);
                 Step(now, UpstreamInput.LoadCompleted.Instance);
                 break;
-            case UpstreamEffect.Continue continued:
+            case UpstreamEffect.ResumePartialResync continued:
                 if (_node.History.AdoptContinue(continued.Id))
                 {
                     _node.DropReplicas();
@@ -171,7 +171,7 @@ internal sealed class TestUplink
                 Log.Add(down.Reason);
                 Reset();
                 break;
-            case UpstreamEffect.Announce announce:
+            case UpstreamEffect.LogUpstreamMessage announce:
                 Log.Add(announce.Text);
                 break;
         }

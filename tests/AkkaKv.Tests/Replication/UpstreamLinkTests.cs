@@ -14,7 +14,7 @@ public sealed class UpstreamLinkTests
     public void The_handshake_introduces_the_replica_as_redis_does()
     {
         var link = Started(new UpstreamSettings("h", 6379, 6380, AnnouncedAddress: "10.0.0.5", User: "repl", Password: "secret"));
-        Assert.Equal(["send PING"], Step(link, UpstreamInput.Connected.Instance));
+        Assert.Equal(["send PING"], Step(link, UpstreamInput.ConnectedToMaster.Instance));
         Assert.Equal(
             ["send AUTH repl secret", "send REPLCONF listening-port 6380", "send REPLCONF ip-address 10.0.0.5", "send REPLCONF version 9.0.0",
                 "send REPLCONF capa eof capa psync2 capa stream-state capa module-types capa search-indexes"],
@@ -30,10 +30,10 @@ public sealed class UpstreamLinkTests
         var link = Transferring("$100\r\n");
         var failed = new UpstreamInput.LoadFailed("an array", IsUnsupported: true);
         Assert.Contains(Step(link, failed), line => line.Contains("(an array)", StringComparison.Ordinal));
-        Assert.Empty(Step(link, new UpstreamInput.Position(ReplicationId.None, 0)));
-        Assert.Empty(Step(link, UpstreamInput.Tick.Instance, now: 120_000));
+        Assert.Empty(Step(link, new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0)));
+        Assert.Empty(Step(link, UpstreamInput.UpstreamTimerTick.Instance, now: 120_000));
         Assert.Contains("connect", Step(link, UpstreamInput.EndBackOff.Instance, now: 120_001));
-        Step(link, UpstreamInput.Connected.Instance);
+        Step(link, UpstreamInput.ConnectedToMaster.Instance);
         Receive(link, $"+PONG\r\n+OK\r\n+OK\r\n+OK\r\n+FULLRESYNC {Id} 420\r\n$100\r\n");
         var again = Step(link, failed);
         Assert.Contains("abandon", again);
@@ -160,7 +160,7 @@ public sealed class UpstreamLinkTests
     public void An_endless_line_is_given_up()
     {
         var link = Started(new UpstreamSettings("h", 1, 2));
-        Step(link, UpstreamInput.Connected.Instance);
+        Step(link, UpstreamInput.ConnectedToMaster.Instance);
         Assert.Contains("say the master's answer is too long", Receive(link, new string('x', 5000)));
     }
 
@@ -174,8 +174,8 @@ public sealed class UpstreamLinkTests
     {
         var link = Transferring("$5\r\n");
         Assert.Equal(1000, link.NextDeadline);
-        Assert.Empty(Step(link, UpstreamInput.Tick.Instance, 999));
-        Assert.Equal(["send \n"], Step(link, UpstreamInput.Tick.Instance, 1000));
+        Assert.Empty(Step(link, UpstreamInput.UpstreamTimerTick.Instance, 999));
+        Assert.Equal(["send \n"], Step(link, UpstreamInput.UpstreamTimerTick.Instance, 1000));
     }
 
     [Fact]
@@ -183,8 +183,8 @@ public sealed class UpstreamLinkTests
     {
         var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
         Receive(link, "+CONTINUE\r\n");
-        Assert.DoesNotContain("disconnect", Step(link, UpstreamInput.Tick.Instance, 59_999));
-        Assert.Contains("disconnect", Step(link, UpstreamInput.Tick.Instance, 60_000));
+        Assert.DoesNotContain("disconnect", Step(link, UpstreamInput.UpstreamTimerTick.Instance, 59_999));
+        Assert.Contains("disconnect", Step(link, UpstreamInput.UpstreamTimerTick.Instance, 60_000));
     }
 
     [Fact]
@@ -192,9 +192,9 @@ public sealed class UpstreamLinkTests
     {
         var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
         Receive(link, "+CONTINUE\r\n");
-        Assert.Equal(["disconnect", "down The link to the master is closed: this node stops following it"], Step(link, UpstreamInput.Stop.Instance));
+        Assert.Equal(["disconnect", "down The link to the master is closed: this node stops following it"], Step(link, UpstreamInput.StopReplicating.Instance));
         Assert.Equal((UpstreamState.Stopped, long.MaxValue), (link.State, link.NextDeadline));
-        Assert.Equal(["ask position"], Step(link, UpstreamInput.Start.Instance));
+        Assert.Equal(["ask position"], Step(link, UpstreamInput.StartReplicating.Instance));
     }
 
     [Theory]
@@ -232,25 +232,25 @@ public sealed class UpstreamLinkTests
             var piece = Encoding.ASCII.GetBytes(bytes.Substring(at, Math.Min(at == 0 ? first : size, bytes.Length - at)));
             _outbox.Clear();
             at += link.Receive(0, piece, _outbox);
-            loaded += string.Concat(_outbox.OfType<UpstreamEffect.Load>().Select(load => Encoding.ASCII.GetString(load.Bytes.Span)));
+            loaded += string.Concat(_outbox.OfType<UpstreamEffect.LoadSnapshotBytes>().Select(load => Encoding.ASCII.GetString(load.Bytes.Span)));
         }
 
         left = bytes[at..];
         return loaded;
     }
 
-    private UpstreamLink Started(UpstreamSettings settings, UpstreamInput.Position? position = null)
+    private UpstreamLink Started(UpstreamSettings settings, UpstreamInput.ReplicationPositionReported? position = null)
     {
         var link = new UpstreamLink(settings);
-        Assert.Equal(["ask position"], Step(link, UpstreamInput.Start.Instance));
-        Assert.Contains("connect", Step(link, position ?? new UpstreamInput.Position(ReplicationId.None, 0)));
+        Assert.Equal(["ask position"], Step(link, UpstreamInput.StartReplicating.Instance));
+        Assert.Contains("connect", Step(link, position ?? new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0)));
         return link;
     }
 
     private UpstreamLink ConnectedLink()
     {
         var link = Started(new UpstreamSettings("h", 1, 2));
-        Step(link, UpstreamInput.Connected.Instance);
+        Step(link, UpstreamInput.ConnectedToMaster.Instance);
         return link;
     }
 
@@ -261,15 +261,15 @@ public sealed class UpstreamLinkTests
         List<long> pauses = [];
         for (var (now, failures) = (0L, 0); failures < 7; failures++)
         {
-            Step(link, UpstreamInput.Connected.Instance, now);
+            Step(link, UpstreamInput.ConnectedToMaster.Instance, now);
             Receive(link, "+PONG\r\n");
             Receive(link, "+OK\r\n+OK\r\n+OK\r\n");
             Receive(link, $"+FULLRESYNC {Id} 420\r\n$10\r\nREDIS");
-            Step(link, new UpstreamInput.Disconnected("cut"), now);
-            Step(link, new UpstreamInput.Position(ReplicationId.None, 0), now);
+            Step(link, new UpstreamInput.DisconnectedFromMaster("cut"), now);
+            Step(link, new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0), now);
             pauses.Add(link.NextDeadline - now);
             now = link.NextDeadline;
-            Assert.Equal("connect", Step(link, UpstreamInput.Tick.Instance, now)[^1]);
+            Assert.Equal("connect", Step(link, UpstreamInput.UpstreamTimerTick.Instance, now)[^1]);
         }
 
         Assert.Equal([75, 1_500, 3_000, 6_000, 12_000, 15_000, 15_000], pauses);
@@ -279,14 +279,14 @@ public sealed class UpstreamLinkTests
     public void Changed_credentials_are_tried_without_waiting_for_the_pause_after_a_refusal()
     {
         var link = Started(new UpstreamSettings("h", 1, 2, Password: "old"));
-        Step(link, UpstreamInput.Connected.Instance);
+        Step(link, UpstreamInput.ConnectedToMaster.Instance);
         Assert.Contains("send AUTH old", Receive(link, "-NOAUTH Authentication required.\r\n"));
         Assert.Contains("ask position", Receive(link, "-WRONGPASS invalid username-password pair or user is disabled.\r\n"));
-        Step(link, new UpstreamInput.Position(ReplicationId.None, 0));
+        Step(link, new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0));
         Assert.Equal(50, link.NextDeadline);
         link.Settings = link.Settings with { Password = "new" };
-        Assert.Equal("connect", Step(link, UpstreamInput.TryAgain.Instance)[^1]);
-        Step(link, UpstreamInput.Connected.Instance);
+        Assert.Equal("connect", Step(link, UpstreamInput.ReconnectNow.Instance)[^1]);
+        Step(link, UpstreamInput.ConnectedToMaster.Instance);
         Assert.Contains("send AUTH new", Receive(link, "-NOAUTH Authentication required.\r\n"));
     }
 
@@ -295,27 +295,27 @@ public sealed class UpstreamLinkTests
     {
         var link = ConnectedLink();
         Assert.Equal(
-            ["disconnect", "say Reconnecting to the master, because the settings have changed", "ask position"], Step(link, UpstreamInput.TryAgain.Instance));
-        Assert.Equal("connect", Step(link, new UpstreamInput.Position(ReplicationId.None, 0))[^1]);
+            ["disconnect", "say Reconnecting to the master, because the settings have changed", "ask position"], Step(link, UpstreamInput.ReconnectNow.Instance));
+        Assert.Equal("connect", Step(link, new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0))[^1]);
     }
 
     [Fact]
     public void Changed_credentials_disturb_neither_a_stream_nor_a_snapshot()
     {
-        Assert.Empty(Step(Transferring("$5\r\n"), UpstreamInput.TryAgain.Instance));
+        Assert.Empty(Step(Transferring("$5\r\n"), UpstreamInput.ReconnectNow.Instance));
         var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
         Receive(link, "+CONTINUE\r\n");
-        Assert.Empty(Step(link, UpstreamInput.TryAgain.Instance));
+        Assert.Empty(Step(link, UpstreamInput.ReconnectNow.Instance));
     }
 
     [Fact]
     public void A_target_of_a_failover_is_asked_to_take_over_until_it_has_answered_once()
     {
-        var position = new UpstreamInput.Position(ReplicationId.Parse(Id), 420);
+        var position = new UpstreamInput.ReplicationPositionReported(ReplicationId.Parse(Id), 420);
         var (link, last) = UntilSync(position, TakeoverRequest.Lossless);
         Assert.Equal($"send PSYNC {Id} 421 FAILOVER", last);
         Assert.Equal("failover accepted True", Receive(link, $"+CONTINUE {OtherId}\r\n")[0]);
-        Step(link, new UpstreamInput.Disconnected("cut"));
+        Step(link, new UpstreamInput.DisconnectedFromMaster("cut"));
         Assert.Equal($"send PSYNC {Id} 421", AgainUntilSync(link, position));
 
         (link, _) = UntilSync(position, TakeoverRequest.Lossless);
@@ -327,26 +327,26 @@ public sealed class UpstreamLinkTests
     [Fact]
     public void A_target_that_took_over_when_its_answer_was_lost_is_followed()
     {
-        var position = new UpstreamInput.Position(ReplicationId.Parse(Id), 420);
+        var position = new UpstreamInput.ReplicationPositionReported(ReplicationId.Parse(Id), 420);
         var (link, _) = UntilSync(position, TakeoverRequest.Lossless);
-        Step(link, new UpstreamInput.Disconnected("cut"));
+        Step(link, new UpstreamInput.DisconnectedFromMaster("cut"));
         Assert.Equal($"send PSYNC {Id} 421 FAILOVER", AgainUntilSync(link, position));
         Assert.Equal("failover accepted True", Receive(link, "-ERR PSYNC FAILOVER can't be sent to a master.\r\n")[0]);
         Assert.Equal($"send PSYNC {Id} 421", AgainUntilSync(link, position));
     }
 
-    private string AgainUntilSync(UpstreamLink link, UpstreamInput.Position position)
+    private string AgainUntilSync(UpstreamLink link, UpstreamInput.ReplicationPositionReported position)
     {
         Step(link, position, now: 5_000);
-        Step(link, UpstreamInput.Connected.Instance, now: 5_000);
+        Step(link, UpstreamInput.ConnectedToMaster.Instance, now: 5_000);
         Receive(link, "+PONG\r\n");
         return Receive(link, "+OK\r\n+OK\r\n+OK\r\n")[^1];
     }
 
-    private (UpstreamLink Link, string Last) UntilSync(UpstreamInput.Position position, TakeoverRequest takeover = TakeoverRequest.None)
+    private (UpstreamLink Link, string Last) UntilSync(UpstreamInput.ReplicationPositionReported position, TakeoverRequest takeover = TakeoverRequest.None)
     {
         var link = Started(new UpstreamSettings("h", 1, 2, Takeover: takeover), position);
-        Step(link, UpstreamInput.Connected.Instance);
+        Step(link, UpstreamInput.ConnectedToMaster.Instance);
         Receive(link, "+PONG\r\n");
         var last = Receive(link, "+OK\r\n+OK\r\n+OK\r\n")[^1];
         return (link, last);
@@ -386,16 +386,16 @@ public sealed class UpstreamLinkTests
 
     private static IEnumerable<string> Describe(UpstreamEffect effect) => effect switch
     {
-        UpstreamEffect.Send send => Requests(Encoding.ASCII.GetString(send.Bytes.Span)),
-        UpstreamEffect.Announce announce => [$"say {announce.Text}"],
-        UpstreamEffect.Connect => ["connect"],
-        UpstreamEffect.Disconnect => ["disconnect"],
-        UpstreamEffect.AskPosition => ["ask position"],
-        UpstreamEffect.BeginLoad begin => [$"begin {begin.Id} {begin.Offset}"],
-        UpstreamEffect.Load load => [$"load {Encoding.ASCII.GetString(load.Bytes.Span)}"],
-        UpstreamEffect.EndLoad => ["end"],
-        UpstreamEffect.AbandonLoad => ["abandon"],
-        UpstreamEffect.Continue continued => [$"continue {continued.Id}"],
+        UpstreamEffect.SendBytesToMaster send => Requests(Encoding.ASCII.GetString(send.Bytes.Span)),
+        UpstreamEffect.LogUpstreamMessage announce => [$"say {announce.Text}"],
+        UpstreamEffect.ConnectToMaster => ["connect"],
+        UpstreamEffect.DisconnectFromMaster => ["disconnect"],
+        UpstreamEffect.RequestReplicationPosition => ["ask position"],
+        UpstreamEffect.BeginSnapshotLoad begin => [$"begin {begin.Id} {begin.Offset}"],
+        UpstreamEffect.LoadSnapshotBytes load => [$"load {Encoding.ASCII.GetString(load.Bytes.Span)}"],
+        UpstreamEffect.FinishSnapshotLoad => ["end"],
+        UpstreamEffect.AbandonSnapshotLoad => ["abandon"],
+        UpstreamEffect.ResumePartialResync continued => [$"continue {continued.Id}"],
         UpstreamEffect.FailoverAnswered answered => [$"failover accepted {answered.Accepted}"],
         UpstreamEffect.LinkUp => ["up"],
         UpstreamEffect.LinkDown down => [$"down {down.Reason}"],

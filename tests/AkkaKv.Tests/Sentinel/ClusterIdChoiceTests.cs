@@ -46,7 +46,7 @@ public sealed class ClusterIdChoiceTests
 
             foreach (var (port, id) in dataNodes.Index())
             {
-                choice.HearDataNode(new ShardNode("host", port), id, new DataNodeEvidence("", ShardSize: 3, HasQuorum: true, MapVersion: 0), now);
+                choice.HearDataNode(new ShardNode("host", port), id, new ClusterHistoryEvidence("", ShardSize: 3, HasQuorum: true, MapVersion: 0), now);
             }
 
             var (creates, recalled) = (choice.MayCreate(now), choice.Recall(now));

@@ -40,7 +40,7 @@ public sealed class ForeignNodeTests
     public void A_sentinel_names_its_cluster_on_a_link_that_is_open_already()
     {
         var probe = new MonitorProbe().Connect().Feed(Identity(Own));
-        var name = probe.Effects.OfType<SendCommand>().Last(sent => sent.Tag == CommandTag.Introduction).Arguments[^1];
+        var name = probe.Effects.OfType<SendCommand>().Last(sent => sent.Tag == SentCommandPurpose.Introduction).Arguments[^1];
         Assert.Equal(Own, SentinelIdentity.ClusterIdOf(name));
     }
 
@@ -59,8 +59,8 @@ public sealed class ForeignNodeTests
                 probe.Feed(new LinkOpened(link = newest));
             }
 
-            probe.Feed(new ReplyArrived(link, CommandTag.Ping, ReplyKind.Status, "PONG"))
-                .Feed(new ReplyArrived(link, CommandTag.Info, ReplyKind.Text, info)).Pass(100);
+            probe.Feed(new ReplyArrived(link, SentCommandPurpose.Ping, ReplyKind.Status, "PONG"))
+                .Feed(new ReplyArrived(link, SentCommandPurpose.Info, ReplyKind.Text, info)).Pass(100);
         }
 
         return probe;

@@ -17,7 +17,7 @@ public sealed class MissedFailoverTests
     {
         _probe.Feed(new NewerConfigurationReported(Known, ConfigEpoch: 3));
 
-        var saved = _probe.Effects.OfType<Persist>().Select(persist => persist.State).Where(state => state.ConfigEpoch == 3);
+        var saved = _probe.Effects.OfType<PersistMasterState>().Select(persist => persist.State).Where(state => state.ConfigEpoch == 3);
         Assert.Equal([Known], saved.Select(state => state.Address).Distinct());
     }
 
@@ -26,7 +26,7 @@ public sealed class MissedFailoverTests
     {
         _probe.Feed(new NewerConfigurationReported(MonitorProbe.Master, ConfigEpoch: 3));
 
-        Assert.Equal(3, _probe.Effects.OfType<Persist>().Last().State.ConfigEpoch);
+        Assert.Equal(3, _probe.Effects.OfType<PersistMasterState>().Last().State.ConfigEpoch);
     }
 
     [Fact]

@@ -53,7 +53,7 @@ public class NamedNodeTests
         foreach (var sentinel in _world.Sentinels)
         {
             sentinel.Feed(new IdentityChanged(new SentinelIdentity(sentinel.Id, new HostPort("127.0.0.1", 26000)) { TellsAddresses = true }));
-            sentinel.Feed(new HostReached("db1", "10.0.0.1"));
+            sentinel.Feed(new HostNameResolved("db1", "10.0.0.1"));
             Assert.Equal(new HostPort("10.0.0.1", 7001), sentinel.Summary!.Address);
         }
 

@@ -65,7 +65,7 @@ public class QuorumReplicaSelectionTests
         world.Instance(7002)!.Quorum = new("127.0.0.1:7002", 2, true, ["127.0.0.1:7001", "127.0.0.1:7003", "127.0.0.1:7004"]);
         world.Run(11_000);
 
-        world.Sentinel("s1").Feed(LossAccepted.Instance);
+        world.Sentinel("s1").Feed(DataLossAccepted.Instance);
         world.Run(15_000);
 
         Assert.Equal(0, world.Instance(7002)!.MasterPort);
@@ -95,7 +95,7 @@ public class QuorumReplicaSelectionTests
     public void After_the_quorum_was_turned_off_a_replica_is_promoted_as_without_one()
     {
         var world = World(new(Epoch: 2, Offset: 900, Priority: 100), new(Epoch: 2, Offset: 100, Priority: 100));
-        world.Sentinel("s1").Feed(LossAccepted.Instance);
+        world.Sentinel("s1").Feed(DataLossAccepted.Instance);
         foreach (var instance in world.Instances)
         {
             instance.Quorum = null;
@@ -118,7 +118,7 @@ public class QuorumReplicaSelectionTests
         }
     }
 
-    private static int Promoted(Replica second, Replica third)
+    private static int Promoted(ReplicaCandidate second, ReplicaCandidate third)
     {
         var world = World(second, third);
         world.Kill(7001);
@@ -126,11 +126,11 @@ public class QuorumReplicaSelectionTests
         return world.Instances.Single(instance => instance.IsAlive && instance.MasterPort == 0).Port;
     }
 
-    private static SentinelWorld World(Replica second, Replica third)
+    private static SentinelWorld World(ReplicaCandidate second, ReplicaCandidate third)
     {
         var world = new SentinelWorld();
         world.AddInstance(7001, 0).Quorum = Report(7001, epoch: 2, isWhole: true);
-        foreach (var (port, replica) in ((int, Replica)[])[(7002, second), (7003, third)])
+        foreach (var (port, replica) in ((int, ReplicaCandidate)[])[(7002, second), (7003, third)])
         {
             var instance = world.AddInstance(port, 7001);
             (instance.Offset, instance.Priority, instance.Quorum) = (replica.Offset, replica.Priority, Report(port, replica.Epoch, replica.IsWhole));
@@ -152,5 +152,5 @@ public class QuorumReplicaSelectionTests
 
     private static QuorumReport Report(int port, long epoch, bool isWhole) => new($"127.0.0.1:{port}", epoch, isWhole, Members);
 
-    private sealed record Replica(long Epoch, long Offset, int Priority, bool IsWhole = true);
+    private sealed record ReplicaCandidate(long Epoch, long Offset, int Priority, bool IsWhole = true);
 }

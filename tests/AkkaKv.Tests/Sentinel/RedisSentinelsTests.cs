@@ -88,8 +88,8 @@ public class RedisSentinelsTests
         world.OpenLinkTo(26002);
         world.MasterFallsSilent();
         world.Pass(100);
-        var vote = world.Effects.FindIndex(effect => effect is Persist { State.Leader: "s1" });
-        var question = world.Effects.FindIndex(effect => effect is SendCommand { Tag: CommandTag.Opinion } send && send.Arguments[5] == "s1");
+        var vote = world.Effects.FindIndex(effect => effect is PersistMasterState { State.Leader: "s1" });
+        var question = world.Effects.FindIndex(effect => effect is SendCommand { Tag: SentCommandPurpose.Opinion } send && send.Arguments[5] == "s1");
         Assert.InRange(vote, 0, question);
     }
 

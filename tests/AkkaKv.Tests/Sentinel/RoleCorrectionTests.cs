@@ -53,12 +53,12 @@ public sealed class RoleCorrectionTests
             case OpenLink open:
                 _probe.Feed(new LinkOpened(open.Link));
                 break;
-            case SendCommand { Tag: CommandTag.Ping } ping:
-                _probe.Feed(new ReplyArrived(ping.Link, CommandTag.Ping, ReplyKind.Status, "PONG"));
+            case SendCommand { Tag: SentCommandPurpose.Ping } ping:
+                _probe.Feed(new ReplyArrived(ping.Link, SentCommandPurpose.Ping, ReplyKind.Status, "PONG"));
                 break;
-            case SendCommand { Tag: CommandTag.Info } info:
+            case SendCommand { Tag: SentCommandPurpose.Info } info:
                 var isMaster = _probe.Effects.OfType<OpenLink>().Last(open => open.Link == info.Link).Address == MonitorProbe.Master;
-                _probe.Feed(new ReplyArrived(info.Link, CommandTag.Info, ReplyKind.Text, isMaster ? MasterInfo : _replicaInfo));
+                _probe.Feed(new ReplyArrived(info.Link, SentCommandPurpose.Info, ReplyKind.Text, isMaster ? MasterInfo : _replicaInfo));
                 break;
         }
     }

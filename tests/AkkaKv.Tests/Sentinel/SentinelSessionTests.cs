@@ -97,7 +97,7 @@ public class SentinelSessionTests
     [Fact]
     public void Info_shows_each_master_in_redis_form()
     {
-        var facts = new SentinelFacts("r", 1, 26379, 5, "akkakv", 1, 2, 3, 4, 5, 0, 0.5, 0.25, -1, 0, 1, 2);
+        var facts = new SentinelProcessStatistics("r", 1, 26379, 5, "akkakv", 1, 2, 3, 4, 5, 0, 0.5, 0.25, -1, 0, 1, 2);
         var summary = new MasterSummary("mymaster", "ok", new HostPort("127.0.0.1", 6379), 2, 3, 0, false);
         Assert.Equal(
             "# Sentinel\r\nsentinel_masters:1\r\nsentinel_tilt:0\r\nsentinel_tilt_since_seconds:-1\r\nsentinel_running_scripts:1\r\n"
@@ -123,7 +123,7 @@ public class SentinelSessionTests
         Assert.Equal(expected, NamePattern.Matches(pattern, text));
 
     private SentinelSession Session(string password = "", string users = "") =>
-        new(7, "127.0.0.1:5", "127.0.0.1:26379", 0, new PortAccess(SentinelPortTable.Value, password, users, SystemRandom.Instance), _output);
+        new(7, "127.0.0.1:5", "127.0.0.1:26379", 0, new PortAccessControl(SentinelPortTable.Value, password, users, SystemRandom.Instance), _output);
 
     private string Type(SentinelSession session, string request)
     {

@@ -21,7 +21,7 @@ public class SentinelStateTests
                 AuthPassword = "secret",
                 NotificationScript = "/bin/n",
                 MasterRebootDownAfterMs = 5,
-                CommandNames = CommandNames.Usual.With("CONFIG", "x1").With("INFO", "x2"),
+                CommandNames = RenamedCommandNames.Usual.With("CONFIG", "x1").With("INFO", "x2"),
             }))
         .With(new MasterState("other", new HostPort("127.0.0.1", 1), 0, 0, "", 0, [], [], null))
         .Without("gone");

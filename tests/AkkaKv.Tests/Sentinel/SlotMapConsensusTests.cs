@@ -9,7 +9,7 @@ public sealed class SlotMapConsensusTests
     [Fact]
     public void A_single_sentinel_agrees_with_itself()
     {
-        var world = new World(seed: 1, sentinels: 1);
+        var world = new ConsensusSimulation(seed: 1, sentinels: 1);
         world.Run(2_000);
         Assert.Equal(1, world.Newest!.Version);
     }
@@ -17,7 +17,7 @@ public sealed class SlotMapConsensusTests
     [Fact]
     public void The_first_map_needs_all_sentinels_and_later_ones_a_majority()
     {
-        var world = new World(seed: 2, sentinels: 3);
+        var world = new ConsensusSimulation(seed: 2, sentinels: 3);
         world.Stop(2);
         world.Run(3_000);
         Assert.Null(world.Newest);
@@ -33,7 +33,7 @@ public sealed class SlotMapConsensusTests
     [Fact]
     public void When_all_have_restarted_they_know_the_map()
     {
-        var world = new World(seed: 3, sentinels: 3);
+        var world = new ConsensusSimulation(seed: 3, sentinels: 3);
         world.Run(2_000);
         world.Propose(0);
         world.Run(2_000);
@@ -52,7 +52,7 @@ public sealed class SlotMapConsensusTests
     [Fact]
     public void A_sentinel_that_has_lost_its_disk_does_not_make_the_others_forget()
     {
-        var world = new World(seed: 4, sentinels: 3);
+        var world = new ConsensusSimulation(seed: 4, sentinels: 3);
         world.Run(2_000);
         world.Stop(2);
         world.Propose(0);
@@ -80,7 +80,7 @@ public sealed class SlotMapConsensusTests
         for (int seed = 100; seed < 400; seed++)
         {
             var random = new Random(seed);
-            var world = new World(seed, sentinels: 1 + (2 * random.Next(1, 3))) { LossPercent = random.Next(0, 40) };
+            var world = new ConsensusSimulation(seed, sentinels: 1 + (2 * random.Next(1, 3))) { LossPercent = random.Next(0, 40) };
             for (int step = 0; step < 60; step++)
             {
                 int one = random.Next(world.Count);
@@ -114,7 +114,7 @@ public sealed class SlotMapConsensusTests
     [Fact]
     public void Sentinels_without_state_create_no_map_before_data_nodes_have_reported()
     {
-        var world = new World(seed: 5, sentinels: 3, withWitnesses: true) { CrashPercent = 0 };
+        var world = new ConsensusSimulation(seed: 5, sentinels: 3, withWitnesses: true) { CrashPercent = 0 };
         world.Run(10_000);
         Assert.Null(world.Newest);
         Assert.Contains("too few data nodes of a, b", world.ObstacleOf(0), StringComparison.Ordinal);
@@ -130,7 +130,7 @@ public sealed class SlotMapConsensusTests
     [InlineData(3)]
     public void Sentinels_that_lost_their_disks_learn_the_newest_map_from_the_data_nodes(int lost)
     {
-        World world = WithThirdSentinelBehind(out SlotMap first, out SlotMap newest);
+        ConsensusSimulation world = WithThirdSentinelBehind(out SlotMap first, out SlotMap newest);
         for (int i = 0; i < 3; i++)
         {
             world.Stop(i);
@@ -159,7 +159,7 @@ public sealed class SlotMapConsensusTests
     [Fact]
     public void Sentinels_that_were_restored_from_a_backup_catch_up_with_the_data_nodes()
     {
-        World world = WithThirdSentinelBehind(out _, out SlotMap restored);
+        ConsensusSimulation world = WithThirdSentinelBehind(out _, out SlotMap restored);
         SlotMap newer = restored.With([new SlotRange(0, 99)], "b");
 
         world.Testify(newer, "a", 1);
@@ -168,9 +168,9 @@ public sealed class SlotMapConsensusTests
         Assert.Equal(newer, world.ChosenBy(0));
     }
 
-    private static World WithThirdSentinelBehind(out SlotMap first, out SlotMap newest)
+    private static ConsensusSimulation WithThirdSentinelBehind(out SlotMap first, out SlotMap newest)
     {
-        var world = new World(seed: 6, sentinels: 3, withWitnesses: true) { CrashPercent = 0 };
+        var world = new ConsensusSimulation(seed: 6, sentinels: 3, withWitnesses: true) { CrashPercent = 0 };
         world.Testify(null, "a", 1, 2);
         world.Testify(null, "b", 4, 5);
         world.Run(8_000);
@@ -184,7 +184,7 @@ public sealed class SlotMapConsensusTests
     }
 
     /// <summary>The sentinels, their disks and the network between them, in virtual time.</summary>
-    private sealed class World
+    private sealed class ConsensusSimulation
     {
         private const int DelayMaxMs = 60;
 
@@ -198,7 +198,7 @@ public sealed class SlotMapConsensusTests
         private readonly bool _withWitnesses;
         private long _now = 1_000;
 
-        public World(int seed, int sentinels, bool withWitnesses = false)
+        public ConsensusSimulation(int seed, int sentinels, bool withWitnesses = false)
         {
             _withWitnesses = withWitnesses;
             _random = new Random(seed);
@@ -226,7 +226,7 @@ public sealed class SlotMapConsensusTests
 
         public void Start(int i) => _sentinels[i] ??= new SlotMapConsensus(Name(i), _voters, _disks[i], ["a", "b"], _now, (ulong)_random.NextInt64())
         {
-            Witnesses = _withWitnesses ? new DataNodeEvidenceSet() : null,
+            Witnesses = _withWitnesses ? new ClusterHistoryEvidenceSet() : null,
         };
 
         public string? ObstacleOf(int i) => _sentinels[i]?.Obstacle;
@@ -238,7 +238,7 @@ public sealed class SlotMapConsensusTests
             {
                 foreach (int port in ports)
                 {
-                    sentinel.Witnesses!.Hear(new ShardNode("host", port), new DataNodeEvidence(shard, ShardSize: 3, HasQuorum: true, map?.Version ?? 0), _now);
+                    sentinel.Witnesses!.Hear(new ShardNode("host", port), new ClusterHistoryEvidence(shard, ShardSize: 3, HasQuorum: true, map?.Version ?? 0), _now);
                 }
 
                 if (map is not null)

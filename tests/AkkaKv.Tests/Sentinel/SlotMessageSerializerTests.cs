@@ -18,8 +18,8 @@ public sealed class SlotMessageSerializerTests : IDisposable
     public static TheoryData<SlotMessage> Messages() =>
     [
         new SlotBallotOpened("s1", First),
-        new SlotBallotJoined("s1", Second, First, SlotMap.Even(["x", "y"]).With([new SlotRange(5, 7)], "z")),
-        new SlotBallotJoined("s1", Second, Ballot.None, null),
+        new SlotBallotPromised("s1", Second, First, SlotMap.Even(["x", "y"]).With([new SlotRange(5, 7)], "z")),
+        new SlotBallotPromised("s1", Second, Ballot.None, null),
         new SlotMapProposed("s1", First, SlotMap.Even(["x"])),
         new SlotMapAccepted("s1", First),
         new SlotMapAccepted("s1", First) { PromisesNext = true },

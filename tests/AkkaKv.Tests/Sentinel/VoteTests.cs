@@ -27,8 +27,8 @@ public class VoteTests
     {
         var probe = new MonitorProbe(2, Three, Remembered).Connect();
         probe.Feed(Request("s2", 5));
-        var persisted = probe.Effects.FindIndex(effect => effect is Persist { State: { LeaderEpoch: 5, Leader: "s2" } });
-        var told = probe.Effects.FindIndex(effect => effect is TellPeer { Message: VoteReply { LeaderEpoch: 5 } });
+        var persisted = probe.Effects.FindIndex(effect => effect is PersistMasterState { State: { LeaderEpoch: 5, Leader: "s2" } });
+        var told = probe.Effects.FindIndex(effect => effect is SendToPeerSentinel { Message: VoteReply { LeaderEpoch: 5 } });
         Assert.True(persisted >= 0 && told > persisted, "The vote left before it was written down.");
     }
 
@@ -55,7 +55,7 @@ public class VoteTests
         var probe = new MonitorProbe(2, Three).Connect();
         probe.Feed(new PeerMessageArrived(Hello("s2")));
         probe.Feed(Request("s2", 1));
-        Assert.DoesNotContain(probe.Effects, effect => effect is TellPeer { Message: VoteReply });
+        Assert.DoesNotContain(probe.Effects, effect => effect is SendToPeerSentinel { Message: VoteReply });
         probe.Feed(new PeerMessageArrived(Hello("s3")));
         probe.Feed(Request("s2", 1));
         Assert.Equal("s2", LastReply(probe, "s2").Leader);
@@ -105,14 +105,14 @@ public class VoteTests
     {
         var probe = new MonitorProbe(2, Three).Connect();
         probe.Feed(new PeerMessageArrived(Hello("s2")));
-        var written = probe.Effects.OfType<Persist>().Last().State;
+        var written = probe.Effects.OfType<PersistMasterState>().Last().State;
         probe = new MonitorProbe(2, Three, written).Connect();
         probe.Feed(Request("s2", 1));
-        Assert.DoesNotContain(probe.Effects, effect => effect is TellPeer { Message: VoteReply });
+        Assert.DoesNotContain(probe.Effects, effect => effect is SendToPeerSentinel { Message: VoteReply });
         probe.Feed(new PeerMessageArrived(Hello("s2"))).Feed(new PeerMessageArrived(Hello("s3")));
         probe.Feed(Request("s2", 1));
         Assert.Equal("s2", LastReply(probe, "s2").Leader);
-        Assert.False(probe.Effects.OfType<Persist>().Last().State.MayHaveForgotten);
+        Assert.False(probe.Effects.OfType<PersistMasterState>().Last().State.MayHaveForgotten);
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public class VoteTests
         var probe = new MonitorProbe(2, Three, Remembered).Connect();
         probe.Feed(Request("stranger", 9));
         Assert.Equal(4, probe.Monitor.CurrentEpoch);
-        Assert.DoesNotContain(probe.Effects, effect => effect is TellPeer { PeerId: "stranger" });
+        Assert.DoesNotContain(probe.Effects, effect => effect is SendToPeerSentinel { PeerId: "stranger" });
     }
 
     [Fact]
@@ -206,5 +206,5 @@ public class VoteTests
         "mymaster", sender, new HostPort("127.0.0.1", 26000 + sender[1]), 0, MonitorProbe.Master, 0, false, "", 0, FailoverPhase.None, 0);
 
     private static VoteReply LastReply(MonitorProbe probe, string to) => probe.Effects
-        .OfType<TellPeer>().Where(tell => tell.PeerId == to).Select(tell => tell.Message).OfType<VoteReply>().Last();
+        .OfType<SendToPeerSentinel>().Where(tell => tell.PeerId == to).Select(tell => tell.Message).OfType<VoteReply>().Last();
 }

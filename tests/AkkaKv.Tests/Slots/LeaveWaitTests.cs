@@ -7,19 +7,19 @@ public sealed class LeaveWaitTests
 {
     private const long TimeoutMs = 300_000;
 
-    private readonly LeaveWait _wait = new(askedAt: 0, TimeoutMs, now: 0);
+    private readonly StopPermissionWait _wait = new(askedAt: 0, TimeoutMs, now: 0);
 
     [Fact]
     public void A_node_warns_and_waits_for_the_whole_timeout_while_another_shard_keeps_running()
     {
-        Assert.Equal(LeaveStep.AskAll, _wait.Next(1_000));
+        Assert.Equal(StopPermissionStep.AskAll, _wait.Next(1_000));
         for (long now = 4_000; now < TimeoutMs; now += 1_000)
         {
             _wait.HearOtherShard(now - 1_000);
-            Assert.Equal(LeaveStep.WarnAndAskAll, _wait.Next(now));
+            Assert.Equal(StopPermissionStep.WarnAndAskAll, _wait.Next(now));
         }
 
-        Assert.Equal(LeaveStep.StopAfterTimeout, _wait.Next(TimeoutMs));
+        Assert.Equal(StopPermissionStep.StopAfterTimeout, _wait.Next(TimeoutMs));
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class LeaveWaitTests
     {
         _wait.HearSentinel(500);
 
-        Assert.Equal(LeaveStep.AskSentinels, _wait.Next(600));
-        Assert.Equal(LeaveStep.StopAlone, _wait.Next(4_500));
+        Assert.Equal(StopPermissionStep.AskSentinels, _wait.Next(600));
+        Assert.Equal(StopPermissionStep.StopAlone, _wait.Next(4_500));
     }
 }

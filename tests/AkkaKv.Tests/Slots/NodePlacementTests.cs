@@ -17,7 +17,7 @@ public sealed class NodePlacementTests
     [Fact]
     public void Enough_spares_form_a_new_shard_with_an_unused_name()
     {
-        SparePlacement placement = NodePlacement.Plan(
+        SpareNodePlacement placement = NodePlacement.Plan(
             [], [Nodes[3], Nodes[0], Nodes[2], Nodes[1]], nodesPerShard: 3, ["shard1", "shard12", "shardx"], node => node.Host)!;
         Assert.Equal("shard13", placement.ShardName);
         Assert.Equal(Nodes[..3], placement.Nodes);
@@ -29,7 +29,7 @@ public sealed class NodePlacementTests
     {
         var one = new Shard("shard1", 0, Nodes[0], [Nodes[1]]);
         var other = new Shard("shard2", 0, Nodes[2], []);
-        SparePlacement placement = NodePlacement.Plan([one, other], Nodes[5..], nodesPerShard: 3, ["shard1", "shard2"], node => node.Host)!;
+        SpareNodePlacement placement = NodePlacement.Plan([one, other], Nodes[5..], nodesPerShard: 3, ["shard1", "shard2"], node => node.Host)!;
         Assert.Equal("shard2", placement.ShardName);
         Assert.Equal([Nodes[2], Nodes[5]], placement.Nodes);
         Assert.Equal([Nodes[5]], placement.Newcomers);
@@ -83,7 +83,7 @@ public sealed class NodePlacementTests
                 Assert.True(spares.Count == 0 || shards.Values.All(nodes => nodes.Count == nodesPerShard));
             }
 
-            SparePlacement? Next() => NodePlacement.Plan(
+            SpareNodePlacement? Next() => NodePlacement.Plan(
                 [.. shards.Where(shard => shard.Value.Count < nodesPerShard).Select(shard => new Shard(shard.Key, 0, shard.Value[0], shard.Value[1..]))],
                 spares, nodesPerShard, names, node => node.Host);
         }

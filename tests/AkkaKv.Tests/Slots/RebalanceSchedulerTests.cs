@@ -148,7 +148,7 @@ public sealed class RebalanceSchedulerTests
     private void Give(RebalanceMove share, long now)
     {
         List<int> owned = SlotsOf(share.From);
-        IReadOnlyList<SlotRange> slots = SlotChoice.About(owned, share.Weights!.OfSlots(owned, _bytes, _commands), share.Fraction);
+        IReadOnlyList<SlotRange> slots = SlotsToMovePicker.About(owned, share.Weights!.OfSlots(owned, _bytes, _commands), share.Fraction);
         if (slots.Count == 0)
         {
             _indivisibleUntil[share.From] = now + 300_000;

@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Tests.Slots;
 
 /// <summary>When a sentinel gives a new cluster its first slot map.</summary>
-public sealed class ShardAssignerBootstrapTests : IAssignmentEffects
+public sealed class ShardAssignerBootstrapTests : IShardAssignerHost
 {
     private bool _isFounded;
 
@@ -29,21 +29,21 @@ public sealed class ShardAssignerBootstrapTests : IAssignmentEffects
         Assert.Equal(begins, _isFounded);
     }
 
-    void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards) => _isFounded = true;
+    void IShardAssignerHost.Bootstrap(IReadOnlyList<string> shards) => _isFounded = true;
 
-    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Assert.Fail("Every node has its place.");
+    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Assert.Fail("Every node has its place.");
 
-    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
+    void IShardAssignerHost.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
 
-    IEnumerable<string> IAssignmentEffects.RememberedNames => [];
+    IEnumerable<string> IShardAssignerHost.RememberedNames => [];
 
-    bool IAssignmentEffects.IsWatched(string shardName) => true;
+    bool IShardAssignerHost.IsWatched(string shardName) => true;
 
-    bool IAssignmentEffects.IsRemoved(string shardName) => false;
+    bool IShardAssignerHost.IsRemoved(string shardName) => false;
 
-    void IAssignmentEffects.End(string shardName) => Assert.Fail("No shard ends.");
+    void IShardAssignerHost.End(string shardName) => Assert.Fail("No shard ends.");
 
-    void IAssignmentEffects.Forget(ShardNode node) => Assert.Fail("No node is gone.");
+    void IShardAssignerHost.Forget(ShardNode node) => Assert.Fail("No node is gone.");
 
-    void IAssignmentEffects.Log(string text) => Assert.NotEmpty(text);
+    void IShardAssignerHost.Log(string text) => Assert.NotEmpty(text);
 }

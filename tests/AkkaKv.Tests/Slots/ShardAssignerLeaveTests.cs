@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Tests.Slots;
 
 /// <summary>What a sentinel answers to the nodes of a shard that are told to stop.</summary>
-public sealed class ShardAssignerLeaveTests : IAssignmentEffects
+public sealed class ShardAssignerLeaveTests : IShardAssignerHost
 {
     private const long StopAt = 60_000;
 
@@ -236,23 +236,23 @@ public sealed class ShardAssignerLeaveTests : IAssignmentEffects
         Assert.StartsWith("127.0.0.1:7000 may stop, but shard2 keeps its slots", Assert.Single(_log));
     }
 
-    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Assert.Fail("No node changes its place.");
+    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Assert.Fail("No node changes its place.");
 
-    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
+    void IShardAssignerHost.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
 
-    void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
+    void IShardAssignerHost.Bootstrap(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
 
-    IEnumerable<string> IAssignmentEffects.RememberedNames => [];
+    IEnumerable<string> IShardAssignerHost.RememberedNames => [];
 
-    bool IAssignmentEffects.IsWatched(string shardName) => true;
+    bool IShardAssignerHost.IsWatched(string shardName) => true;
 
-    bool IAssignmentEffects.IsRemoved(string shardName) => false;
+    bool IShardAssignerHost.IsRemoved(string shardName) => false;
 
-    void IAssignmentEffects.End(string shardName) => Assert.Fail("Both shards have nodes.");
+    void IShardAssignerHost.End(string shardName) => Assert.Fail("Both shards have nodes.");
 
-    void IAssignmentEffects.Forget(ShardNode node) => Assert.Fail("No node is gone.");
+    void IShardAssignerHost.Forget(ShardNode node) => Assert.Fail("No node is gone.");
 
-    void IAssignmentEffects.Log(string text)
+    void IShardAssignerHost.Log(string text)
     {
         Assert.Contains(Leaving.Name, text);
         _log.Add(text);

@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Tests.Slots;
 
 /// <summary>How a shard that is added to a running cluster is treated before it has slots.</summary>
-public sealed class ShardAssignerNewShardTests : IAssignmentEffects
+public sealed class ShardAssignerNewShardTests : IShardAssignerHost
 {
     private static readonly ShardNode[] Nodes = [.. Enumerable.Range(7000, 6).Select(port => new ShardNode("127.0.0.1", port))];
     private static readonly Shard First = new("shard1", 0, Nodes[0], Nodes[1..3]);
@@ -19,7 +19,7 @@ public sealed class ShardAssignerNewShardTests : IAssignmentEffects
 
     public ShardAssignerNewShardTests() => _assignments = new ShardAssigner(this, nodesPerShard: 3, replaceAfterMs: 600_000, turn: 0);
 
-    IEnumerable<string> IAssignmentEffects.RememberedNames => _remembered;
+    IEnumerable<string> IShardAssignerHost.RememberedNames => _remembered;
 
     [Theory]
     [InlineData(true, "shard2")]
@@ -86,21 +86,21 @@ public sealed class ShardAssignerNewShardTests : IAssignmentEffects
         Assert.All(Added.Nodes, node => Assert.Equal("shard3", _shards[node]));
     }
 
-    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => _shards[node] = shardName;
+    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => _shards[node] = shardName;
 
-    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
+    void IShardAssignerHost.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
 
-    void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
+    void IShardAssignerHost.Bootstrap(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
 
-    bool IAssignmentEffects.IsWatched(string shardName) => shardName != _removed;
+    bool IShardAssignerHost.IsWatched(string shardName) => shardName != _removed;
 
-    bool IAssignmentEffects.IsRemoved(string shardName) => shardName == _removed;
+    bool IShardAssignerHost.IsRemoved(string shardName) => shardName == _removed;
 
-    void IAssignmentEffects.End(string shardName) => _ended.Add(shardName);
+    void IShardAssignerHost.End(string shardName) => _ended.Add(shardName);
 
-    void IAssignmentEffects.Forget(ShardNode node) => Assert.Fail("No node falls silent.");
+    void IShardAssignerHost.Forget(ShardNode node) => Assert.Fail("No node falls silent.");
 
-    void IAssignmentEffects.Log(string text) => Assert.Contains("shard", text);
+    void IShardAssignerHost.Log(string text) => Assert.Contains("shard", text);
 
     private void Run(ClusterView view, long durationMs, bool areWhole)
     {

@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Tests.Slots;
 
 /// <summary>Which spare nodes a sentinel gives to a shard that has lost nodes, and which nodes then count in its quorum.</summary>
-public sealed class ShardAssignerReplacementTests : IAssignmentEffects
+public sealed class ShardAssignerReplacementTests : IShardAssignerHost
 {
     private const string Name = "shard1";
     private const long ReplaceAfterMs = 30_000;
@@ -154,23 +154,23 @@ public sealed class ShardAssignerReplacementTests : IAssignmentEffects
     public void A_replacement_is_finished_before_the_next_begins() =>
         Assert.Equal(["a", "c", "d"], NodePlacement.NextMembers(["a", "b", "c", "d"], ["a", "d", "e"], new HashSet<string> { "b", "c" }, 3));
 
-    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => (_shards[node], _told) = (shardName, nodes);
+    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => (_shards[node], _told) = (shardName, nodes);
 
-    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => _members = members;
+    void IShardAssignerHost.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => _members = members;
 
-    void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
+    void IShardAssignerHost.Bootstrap(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
 
-    IEnumerable<string> IAssignmentEffects.RememberedNames => [];
+    IEnumerable<string> IShardAssignerHost.RememberedNames => [];
 
-    bool IAssignmentEffects.IsWatched(string shardName) => _isWatched || shardName != Name;
+    bool IShardAssignerHost.IsWatched(string shardName) => _isWatched || shardName != Name;
 
-    bool IAssignmentEffects.IsRemoved(string shardName) => _isRemoved;
+    bool IShardAssignerHost.IsRemoved(string shardName) => _isRemoved;
 
-    void IAssignmentEffects.End(string shardName) => Assert.Fail("The shard has slots.");
+    void IShardAssignerHost.End(string shardName) => Assert.Fail("The shard has slots.");
 
-    void IAssignmentEffects.Forget(ShardNode node) => Assert.Fail("No node is gone.");
+    void IShardAssignerHost.Forget(ShardNode node) => Assert.Fail("No node is gone.");
 
-    void IAssignmentEffects.Log(string text) => Assert.Contains("are assigned to", text);
+    void IShardAssignerHost.Log(string text) => Assert.Contains("are assigned to", text);
 
     private static ClusterView ViewOf(ShardNode[] nodes) => new(Map, [new Shard(Name, 1, nodes[0], nodes[1..])]);
 

@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Tests.Slots;
 
 /// <summary>When a sentinel gives the orders of a repair. The shards are on the hosts a, a, b and b, c, c, and no node obeys.</summary>
-public sealed class ShardAssignerZoneTests : IAssignmentEffects
+public sealed class ShardAssignerZoneTests : IShardAssignerHost
 {
     private static readonly ShardNode[] Nodes = [.. "aabbcc".Select((host, index) => new ShardNode($"{host}", index + 1))];
 
@@ -26,7 +26,7 @@ public sealed class ShardAssignerZoneTests : IAssignmentEffects
         }
     }
 
-    IEnumerable<string> IAssignmentEffects.RememberedNames => [];
+    IEnumerable<string> IShardAssignerHost.RememberedNames => [];
 
     [Theory]
     [InlineData("earlier release")]
@@ -107,22 +107,22 @@ public sealed class ShardAssignerZoneTests : IAssignmentEffects
         Assert.Equal(Enumerable.Repeat("shard1: a:1 b:3", 4), _orders);
     }
 
-    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => _orders.Add($"{node} to '{shardName}'");
+    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => _orders.Add($"{node} to '{shardName}'");
 
-    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) =>
+    void IShardAssignerHost.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) =>
         _orders.Add($"{shardName}: {string.Join(' ', members)}");
 
-    void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
+    void IShardAssignerHost.Bootstrap(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
 
-    bool IAssignmentEffects.IsWatched(string shardName) => true;
+    bool IShardAssignerHost.IsWatched(string shardName) => true;
 
-    bool IAssignmentEffects.IsRemoved(string shardName) => false;
+    bool IShardAssignerHost.IsRemoved(string shardName) => false;
 
-    void IAssignmentEffects.End(string shardName) => Assert.Fail("Both shards have slots.");
+    void IShardAssignerHost.End(string shardName) => Assert.Fail("Both shards have slots.");
 
-    void IAssignmentEffects.Forget(ShardNode node) => Assert.Fail("No node is silent.");
+    void IShardAssignerHost.Forget(ShardNode node) => Assert.Fail("No node is silent.");
 
-    void IAssignmentEffects.Log(string text) => Assert.Contains("zones", text);
+    void IShardAssignerHost.Log(string text) => Assert.Contains("zones", text);
 
     private void HearOfLending(params ShardNode[] nodes) =>
         Array.ForEach(nodes, node => _conditions[node] = _conditions[node] with { Members = ["a:1", "b:3"] });

@@ -12,21 +12,21 @@ public sealed class SlotBalanceTests
     public void A_cluster_with_little_to_do_is_left_alone()
     {
         SlotMap map = SlotMap.Even(["a", "b"]);
-        Assert.Null(SlotBalance.Plan(map, [new("a", 1000, 5), new("b", 90_000_000, 5_000)], NoNewcomers));
+        Assert.Null(RebalancePlanner.Plan(map, [new("a", 1000, 5), new("b", 90_000_000, 5_000)], NoNewcomers));
     }
 
     [Fact]
     public void Slots_that_an_operator_has_moved_stay_where_they_are()
     {
         SlotMap emptied = SlotMap.Even(["a", "b", "c"]).With([new SlotRange(0, 5460)], "b");
-        Assert.Null(SlotBalance.Plan(emptied, [new("a", 0, 0), new("b", 0, 0), new("c", 0, 0)], NoNewcomers));
-        Assert.Equal("c", SlotBalance.Plan(emptied, [new("a", 0, 0), new("b", Gigabyte, 0), new("c", 0, 0)], NoNewcomers)!.To);
+        Assert.Null(RebalancePlanner.Plan(emptied, [new("a", 0, 0), new("b", 0, 0), new("c", 0, 0)], NoNewcomers));
+        Assert.Equal("c", RebalancePlanner.Plan(emptied, [new("a", 0, 0), new("b", Gigabyte, 0), new("c", 0, 0)], NoNewcomers)!.To);
     }
 
     [Fact]
     public void A_new_shard_gets_its_share()
     {
-        RebalanceMove share = SlotBalance.Plan(SlotMap.Even(["a", "b"]), [new("a", 0, 0), new("b", 0, 0), new("new", 0, 0)], new HashSet<string> { "new" })!;
+        RebalanceMove share = RebalancePlanner.Plan(SlotMap.Even(["a", "b"]), [new("a", 0, 0), new("b", 0, 0), new("new", 0, 0)], new HashSet<string> { "new" })!;
         Assert.Equal("new", share.To);
         Assert.Equal(1 / 3.0, share.Fraction, 3);
     }
@@ -36,7 +36,7 @@ public sealed class SlotBalanceTests
     {
         SlotMap map = SlotMap.Even(["a", "b", "c"]);
         int moves = 0;
-        while (SlotBalance.Plan(map, [new("a", 0, 0) { Leaves = true }, new("b", 0, 0), new("c", 0, 0)], NoNewcomers) is { } share)
+        while (RebalancePlanner.Plan(map, [new("a", 0, 0) { Leaves = true }, new("b", 0, 0), new("c", 0, 0)], NoNewcomers) is { } share)
         {
             Assert.Equal("a", share.From);
             Assert.InRange(++moves, 1, 3);
@@ -54,14 +54,14 @@ public sealed class SlotBalanceTests
     public void A_shard_that_leaves_keeps_no_small_rest()
     {
         SlotMap map = SlotMap.Even(["a", "b", "c"]).With([new SlotRange(10923, 13650)], "b");
-        Assert.Equal(1, SlotBalance.Plan(map, [new("a", 0, 0) { Leaves = true }, new("b", 0, 0), new("c", 0, 0)], NoNewcomers)!.Fraction);
+        Assert.Equal(1, RebalancePlanner.Plan(map, [new("a", 0, 0) { Leaves = true }, new("b", 0, 0), new("c", 0, 0)], NoNewcomers)!.Fraction);
     }
 
     [Fact]
     public void Nothing_begins_while_something_moves()
     {
         SlotMap map = SlotMap.Even(["a", "b"]).Begin(new SlotMove("m", "a", "c", [new SlotRange(0, 0)]))!;
-        Assert.Null(SlotBalance.Plan(map, [new("a", 0, 0), new("b", 0, 0), new("c", 0, 0)], NoNewcomers));
+        Assert.Null(RebalancePlanner.Plan(map, [new("a", 0, 0), new("b", 0, 0), new("c", 0, 0)], NoNewcomers));
     }
 
     /// <summary>Whatever the sizes are, the load becomes even by few moves, and then nothing moves any more.</summary>
@@ -77,7 +77,7 @@ public sealed class SlotBalanceTests
         long[] bytesOfSlot = [.. Enumerable.Range(0, KeySlot.Count).Select(slot => random.Next(1, 4) * Gigabyte / 1000 * (slot % 97 == 0 ? 20 : 1))];
         int moves = 0;
         HashSet<string> waiting = [.. names[shards..]];
-        while (SlotBalance.Plan(map, [.. names.Select(name => Load(name))], waiting) is { } share)
+        while (RebalancePlanner.Plan(map, [.. names.Select(name => Load(name))], waiting) is { } share)
         {
             Assert.InRange(++moves, 1, 4 * names.Length);
             List<int> owned = [.. Enumerable.Range(0, KeySlot.Count).Where(slot => map.OwnerOf(slot) == share.From)];
@@ -91,7 +91,7 @@ public sealed class SlotBalanceTests
             }
 
             map = map.Begin(new SlotMove($"{moves}", share.From, share.To, slots))!.Complete($"{moves}")!;
-            waiting.RemoveWhere(name => SlotBalance.HasItsShare(map, name, names.Length));
+            waiting.RemoveWhere(name => RebalancePlanner.HasItsShare(map, name, names.Length));
         }
 
         Assert.True(moves >= newcomers);

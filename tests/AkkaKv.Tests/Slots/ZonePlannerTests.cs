@@ -97,15 +97,15 @@ public sealed class ZonePlannerTests
     private static IEnumerable<ZoneLayout> Neighbours(ZoneLayout layout) =>
         from shard in layout.Shards
         from replica in shard.Replicas
-        from other in layout.Free.Concat(layout.Shards.Where(one => one != shard).SelectMany(one => one.Replicas.Select(node => new FreeNode(node, one.Name))))
-        select layout.After(new ZoneStep(shard.Name, other.Node, replica)).After(new ZoneStep(other.ShardName, replica, other.Node));
+        from other in layout.Free.Concat(layout.Shards.Where(one => one != shard).SelectMany(one => one.Replicas.Select(node => new NonMemberNode(node, one.Name))))
+        select layout.After(new ZoneRepairStep(shard.Name, other.Node, replica)).After(new ZoneRepairStep(other.ShardName, replica, other.Node));
 
     private static ZoneLayout Arrange(int[] zones, int shards, int size, bool hasQuorum)
     {
-        var nodes = zones.Select((zone, port) => new ZonedNode(new ShardNode("host", port), $"{(char)('a' + zone)}")).ToList();
+        var nodes = zones.Select((zone, port) => new NodeWithZone(new ShardNode("host", port), $"{(char)('a' + zone)}")).ToList();
         return new ZoneLayout(
-            [.. nodes.Chunk(size).Take(shards).Select((members, index) => new ZonedShard($"shard{index}", members, hasQuorum))],
-            [.. nodes.Skip(shards * size).Select(node => new FreeNode(node, ""))]);
+            [.. nodes.Chunk(size).Take(shards).Select((members, index) => new ShardWithZones($"shard{index}", members, hasQuorum))],
+            [.. nodes.Skip(shards * size).Select(node => new NonMemberNode(node, ""))]);
     }
 
     private static int Excess(ZoneLayout layout) => layout.Shards.Sum(shard =>

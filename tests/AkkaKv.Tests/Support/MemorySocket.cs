@@ -11,7 +11,7 @@ namespace AkkaKv.Tests.Support;
 /// <summary>A socket whose peer is the test. Everything happens on the test's thread.</summary>
 internal sealed class MemorySocket : ConnectedSocket
 {
-    private readonly Io _io = new();
+    private readonly MemorySocketIo _io = new();
     private ISocketIoOwner? _owner;
 
     /// <summary>Everything that was sent to the peer.</summary>
@@ -69,7 +69,7 @@ internal sealed class MemorySocket : ConnectedSocket
 
     protected override void Close() => IsClosed = true;
 
-    private sealed class Io : SocketIo
+    private sealed class MemorySocketIo : SocketIo
     {
         public ReadOnlyMemory<byte> Unread { get; set; }
 

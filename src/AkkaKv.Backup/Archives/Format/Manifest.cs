@@ -44,7 +44,7 @@ internal sealed record RestorePeriod(long FromMs, long ToMs, int Shards)
     public const long GapMaxMs = 2_000;
 }
 
-/// <summary>A <see cref="Chain"/> with its files, and the times of the first and last point that name it.</summary>
+/// <summary>A <see cref="BackupChain"/> with its files, and the times of the first and last point that name it.</summary>
 internal sealed record StoredChain(
     string Id, string Shard, long BaseOffset, StoredFile Base, StreamPosition End, PagedList<LogSegment> Log, PagedList<DatabaseEvent> Events,
     string? Replaces = null, long? FirstPointMs = null, long? LastPointMs = null)

@@ -71,7 +71,7 @@ internal static class ManifestJson
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     RespectRequiredConstructorParameters = true,
-    Converters = [typeof(PointsConverter)])]
+    Converters = [typeof(RestorePointsJsonConverter)])]
 [JsonSerializable(typeof(Manifest))]
-[JsonSerializable(typeof(List<PointGroup>))]
+[JsonSerializable(typeof(List<RestorePointGroup>))]
 internal sealed partial class ManifestJsonContext : JsonSerializerContext;

@@ -7,7 +7,7 @@ internal sealed class ArchiveBatch
 {
     public List<StoredChain> NewChains { get; } = [];
 
-    public Dictionary<string, ChainChange> Changes { get; } = [];
+    public Dictionary<string, BackupChainUpdate> Changes { get; } = [];
 
     public List<RestorePoint> Points { get; } = [];
 
@@ -21,11 +21,11 @@ internal sealed class ArchiveBatch
 
     public bool IsEmpty => NewChains.Count == 0 && Changes.Count == 0 && Points.Count == 0;
 
-    public ChainChange ChangeOf(string chainId) => Changes.TryGetValue(chainId, out var change) ? change : Changes[chainId] = new ChainChange();
+    public BackupChainUpdate ChangeOf(string chainId) => Changes.TryGetValue(chainId, out var change) ? change : Changes[chainId] = new BackupChainUpdate();
 }
 
 /// <summary>One chain's part of a <see cref="ArchiveBatch"/>.</summary>
-internal sealed class ChainChange
+internal sealed class BackupChainUpdate
 {
     public List<PooledBytes> Segments { get; } = [];
 

@@ -13,7 +13,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
     private const long PruneIntervalMaxMs = 600_000;
 
     private readonly ManifestBuilder _builder = new(backup, pages, stop);
-    private readonly LoopSignal _cleaned = new(files.Loop);
+    private readonly EventLoopSignal _cleaned = new(files.Loop);
     private Manifest _manifest = backup.Manifest;
     private Task _cleaning = Task.CompletedTask;
     private long _spareSequence = backup.Manifest.Sequence;
@@ -58,7 +58,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
         else if (_manifest.NewestPoint() is not null)
         {
             await CommitAsync(writesSpare: false);
-            Clean(() => SingleBackups.PruneAsync(files, FindRetentionStart(), stop));
+            Clean(() => SingleBackupCleanup.PruneAsync(files, FindRetentionStart(), stop));
         }
     }
 

@@ -50,10 +50,10 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
 
         return manifest with
         {
-            Points = await pages.BuildAsync(backup.Index, ListKinds.Points, manifest.Points.Pages, [.. points]),
-            Periods = await pages.BuildAsync(backup.Index, ListKinds.Periods, manifest.Periods.Pages, [.. periods]),
+            Points = await pages.BuildAsync(backup.Index, ManifestListTypes.Points, manifest.Points.Pages, [.. points]),
+            Periods = await pages.BuildAsync(backup.Index, ManifestListTypes.Periods, manifest.Periods.Pages, [.. periods]),
             Chains = [.. byEnd[false]],
-            EndedChains = await pages.BuildAsync(backup.Index, ListKinds.Chains, manifest.EndedChains.Pages, [.. manifest.EndedChains.Items, .. byEnd[true]]),
+            EndedChains = await pages.BuildAsync(backup.Index, ManifestListTypes.Chains, manifest.EndedChains.Pages, [.. manifest.EndedChains.Items, .. byEnd[true]]),
         };
     }
 
@@ -62,7 +62,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
     /// </summary>
     public async Task<Manifest> PruneAsync(Manifest manifest, long keepFromMs)
     {
-        if (await pages.Reader.FindLastAsync(backup.Index, ListKinds.Points, manifest.Points, keepFromMs, stop) is not { TimeMs: var oldestMs })
+        if (await pages.Reader.FindLastAsync(backup.Index, ManifestListTypes.Points, manifest.Points, keepFromMs, stop) is not { TimeMs: var oldestMs })
         {
             return manifest;
         }
@@ -71,9 +71,9 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         var dropped = new UnusedArchiveFiles();
         manifest = manifest with
         {
-            EndedChains = await pages.DropAsync(backup.Index, ListKinds.Chains, manifest.EndedChains, DropChain, long.MinValue, dropped),
-            Points = await pages.DropAsync(backup.Index, ListKinds.Points, manifest.Points, point => point.TimeMs < oldestMs, oldestMs, dropped),
-            Periods = await pages.DropAsync(backup.Index, ListKinds.Periods, manifest.Periods, period => period.ToMs < oldestMs, oldestMs, dropped),
+            EndedChains = await pages.DropAsync(backup.Index, ManifestListTypes.Chains, manifest.EndedChains, DropChain, long.MinValue, dropped),
+            Points = await pages.DropAsync(backup.Index, ManifestListTypes.Points, manifest.Points, point => point.TimeMs < oldestMs, oldestMs, dropped),
+            Periods = await pages.DropAsync(backup.Index, ManifestListTypes.Periods, manifest.Periods, period => period.ToMs < oldestMs, oldestMs, dropped),
         };
         _unused.Files.AddRange(dropped.Files);
         _unused.Folders.AddRange(dropped.Folders);
@@ -94,7 +94,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
     private static bool HaveSameState(RestorePoint a, RestorePoint b) =>
         a.IsOrdered == b.IsOrdered && a.Shards.SequenceEqual(b.Shards) && a.Users.SequenceEqual(b.Users);
 
-    private async Task<StoredChain> ChangeAsync(StoredChain chain, ChainChange change)
+    private async Task<StoredChain> ChangeAsync(StoredChain chain, BackupChainUpdate change)
     {
         var folder = ArchiveNames.FolderOf(chain.Id);
         chain = chain with
@@ -102,7 +102,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
             Log = change.Segments.Count == 0 ? chain.Log : await ExtendLogAsync(folder, chain, change.Segments),
             Events = change.Events.Count == 0
                 ? chain.Events
-                : await pages.BuildAsync(folder, ListKinds.Events, chain.Events.Pages, [.. chain.Events.Items, .. change.Events]),
+                : await pages.BuildAsync(folder, ManifestListTypes.Events, chain.Events.Pages, [.. chain.Events.Items, .. change.Events]),
             End = change.End ?? chain.End,
             Replaces = change.Replaces ?? chain.Replaces,
             FirstPointMs = chain.FirstPointMs ?? change.FirstPointMs,
@@ -116,8 +116,8 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         _smallSegments.Remove(chain.Id);
         return chain with
         {
-            Log = await pages.CloseAsync(folder, ListKinds.Segments, chain.Log),
-            Events = await pages.CloseAsync(folder, ListKinds.Events, chain.Events),
+            Log = await pages.CloseAsync(folder, ManifestListTypes.Segments, chain.Log),
+            Events = await pages.CloseAsync(folder, ManifestListTypes.Events, chain.Events),
         };
     }
 
@@ -134,7 +134,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
             buffers[0] = small;
         }
 
-        foreach (var file in await StoreTasks.MapAsync(buffers, buffer => pages.WriteFileAsync(folder, ".resp", buffer.Memory)))
+        foreach (var file in await ConcurrentStoreCalls.MapAsync(buffers, buffer => pages.WriteFileAsync(folder, ".resp", buffer.Memory)))
         {
             segments.Add(new LogSegment(offset, file));
             offset += file.Bytes;
@@ -152,6 +152,6 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
             }
         }
 
-        return await pages.BuildAsync(folder, ListKinds.Segments, chain.Log.Pages, [.. segments]);
+        return await pages.BuildAsync(folder, ManifestListTypes.Segments, chain.Log.Pages, [.. segments]);
     }
 }

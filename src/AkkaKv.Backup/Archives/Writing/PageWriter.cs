@@ -27,10 +27,10 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
     }
 
     /// <summary>Builds a list from pages and the items after them, and moves surplus items into new pages.</summary>
-    public async Task<PagedList<T>> BuildAsync<T>(string folder, ListKind<T> kind, PageLink[] pages, T[] items)
+    public async Task<PagedList<T>> BuildAsync<T>(string folder, PagedListType<T> kind, PageLink[] pages, T[] items)
     {
         var paged = Math.Max(0, items.Length - KeptItems) / kind.PageItems * kind.PageItems;
-        foreach (var link in await StoreTasks.MapAsync(
+        foreach (var link in await ConcurrentStoreCalls.MapAsync(
             items[..paged].Chunk(kind.PageItems), chunk => WritePageAsync(folder, kind, new PagedList<T>([], chunk))))
         {
             pages = [.. pages, link];
@@ -44,7 +44,7 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
     }
 
     /// <summary>Shrinks a paged list that will not grow any more to a single page link.</summary>
-    public async Task<PagedList<T>> CloseAsync<T>(string folder, ListKind<T> kind, PagedList<T> list) =>
+    public async Task<PagedList<T>> CloseAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list) =>
         list.Pages.Length + list.Items.Length <= KeptItems ? list : new PagedList<T>([await WritePageAsync(folder, kind, list)], []);
 
     /// <summary>
@@ -52,7 +52,7 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
     /// without being read.
     /// </summary>
     public async Task<PagedList<T>> DropAsync<T>(
-        string folder, ListKind<T> kind, PagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
+        string folder, PagedListType<T> kind, PagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
     {
         foreach (var (i, link) in list.Pages.Index())
         {
@@ -78,7 +78,7 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
         return list.Pages.Length == 0 && items.Length == list.Items.Length ? list : new PagedList<T>([], items);
     }
 
-    private async Task<PageLink> WritePageAsync<T>(string folder, ListKind<T> kind, PagedList<T> page)
+    private async Task<PageLink> WritePageAsync<T>(string folder, PagedListType<T> kind, PagedList<T> page)
     {
         var keys = page.Pages.Select(link => (link.Min, link.Max)).Concat(page.Items.Select(kind.Keys)).ToList();
         var file = await WriteFileAsync(folder, ".json", await files.Loop.OffloadAsync(() => ManifestJson.Write(page)));

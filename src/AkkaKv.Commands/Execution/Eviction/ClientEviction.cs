@@ -18,10 +18,10 @@ internal sealed class ClientEviction(CommandEngine engine)
     public void Enforce()
     {
         long limit = engine.Settings.MaxMemoryClients.BytesWith(engine.Settings.MaxMemory);
-        if (limit > 0 && CountedMemory.OfClients(engine) > Math.Max(limit, _unevictableBytes))
+        if (limit > 0 && MaxMemoryAccounting.OfClients(engine) > Math.Max(limit, _unevictableBytes))
         {
             Measure(limit);
-            long left = CountedMemory.OfClients(engine);
+            long left = MaxMemoryAccounting.OfClients(engine);
             _unevictableBytes = left > limit ? left : 0;
         }
     }

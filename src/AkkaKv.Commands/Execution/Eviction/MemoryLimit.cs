@@ -34,7 +34,7 @@ internal sealed class MemoryLimit
     public bool IsOutOfMemory { get; private set; }
 
     /// <summary>The bytes that count towards maxmemory.</summary>
-    public long CountedBytes => CountedMemory.Of(_engine);
+    public long CountedBytes => MaxMemoryAccounting.Of(_engine);
 
     /// <summary>The total time that memory was above the limit, including during eviction, in milliseconds.</summary>
     public long ExceededMs => (_exceededNanoseconds + CurrentNanoseconds) / 1_000_000;

@@ -52,7 +52,7 @@ internal static class BitOpCommand
             byte[] result = new byte[length];
             Combine(context, operation, result);
             Entry entry = context.OverwriteString(destination, result, Database.NoExpiry);
-            entry.Form = StringForm.Raw;
+            entry.Form = StringEncodingHint.Raw;
             context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, destination);
             if (IsNewerThanRedis70(operation))
             {

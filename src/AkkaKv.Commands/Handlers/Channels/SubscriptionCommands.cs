@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Channels;
 /// <summary>SUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE and their UNSUBSCRIBE forms. Each sends one confirmation message per channel.</summary>
 internal static class SubscriptionCommands
 {
-    private delegate bool Change(CommandContext context, ReadOnlySpan<byte> name);
+    private delegate bool SubscriptionChangeAction(CommandContext context, ReadOnlySpan<byte> name);
 
     public static void Subscribe(CommandContext context) =>
         Each(context, "subscribe"u8, static (c, name) => c.Engine.PubSub.Subscribe(c.Session, name), PlainCount);
@@ -46,7 +46,7 @@ internal static class SubscriptionCommands
 
     private static int ShardCount(Subscriptions? subscriptions) => subscriptions?.ShardChannelCount ?? 0;
 
-    private static void Each(CommandContext context, ReadOnlySpan<byte> kind, Change change, Func<Subscriptions?, int> count)
+    private static void Each(CommandContext context, ReadOnlySpan<byte> kind, SubscriptionChangeAction change, Func<Subscriptions?, int> count)
     {
         for (int i = 1; i < context.Args.Count; i++)
         {
@@ -56,7 +56,7 @@ internal static class SubscriptionCommands
     }
 
     private static void EachOrAll(
-        CommandContext context, ReadOnlySpan<byte> kind, HashSet<byte[]>? all, Change change, Func<Subscriptions?, int> count)
+        CommandContext context, ReadOnlySpan<byte> kind, HashSet<byte[]>? all, SubscriptionChangeAction change, Func<Subscriptions?, int> count)
     {
         if (context.Args.Count > 1)
         {

@@ -31,8 +31,8 @@ internal static class ClusterCommands
     {
         if (FindKnown(context) is { } cluster)
         {
-            string info = ClusterText.Info(cluster, context.Settings.RequiresFullCoverage)
-                + (context.Settings.RepliesAsRedis8 ? ClusterText.MigrationInfo(context.Engine) : "");
+            string info = ClusterInfoFormatter.Info(cluster, context.Settings.RequiresFullCoverage)
+                + (context.Settings.RepliesAsRedis8 ? ClusterInfoFormatter.MigrationInfo(context.Engine) : "");
             context.Reply.Verbatim(Encoding.ASCII.GetBytes(info), "txt"u8);
         }
     }
@@ -41,7 +41,7 @@ internal static class ClusterCommands
     {
         if (FindKnown(context) is { } cluster)
         {
-            context.Reply.Verbatim(Encoding.UTF8.GetBytes(string.Concat(ClusterText.Nodes(cluster).Select(line => line + "\n"))), "txt"u8);
+            context.Reply.Verbatim(Encoding.UTF8.GetBytes(string.Concat(ClusterInfoFormatter.Nodes(cluster).Select(line => line + "\n"))), "txt"u8);
         }
     }
 
@@ -168,7 +168,7 @@ internal static class ClusterCommands
             context.Reply.Array(found.Replicas.Count);
             foreach (ShardNode replica in found.Replicas)
             {
-                context.Reply.Bulk(ClusterText.Node(cluster, found, replica));
+                context.Reply.Bulk(ClusterInfoFormatter.Node(cluster, found, replica));
             }
         }
     }
@@ -214,7 +214,7 @@ internal static class ClusterCommands
         }
 
         var found = new List<byte[]>();
-        var keys = new SlotKeys { Slot = slot, NowMs = context.NowMs, CountMax = max, Found = found };
+        var keys = new SlotKeyCollector { Slot = slot, NowMs = context.NowMs, CountMax = max, Found = found };
         // Keys of a slot that is being moved are not listed, so that tools do not also migrate them key by key.
         if (max > 0 && context.Engine.Cluster!.Owns(slot) && context.Database.CountOfGroup(slot) > 0 && !context.Engine.Server.IsMoving(slot))
         {
@@ -347,7 +347,7 @@ internal static class ClusterCommands
     }
 
     /// <summary>Looks at all keys of a database for those of one slot.</summary>
-    private struct SlotKeys
+    private struct SlotKeyCollector
     {
         public int Slot;
         public long NowMs;
@@ -365,7 +365,7 @@ internal static class ClusterCommands
             while (cursor != 0 && (Found is null || Count < CountMax));
         }
 
-        private static void Visit(ref SlotKeys keys, Entry entry)
+        private static void Visit(ref SlotKeyCollector keys, Entry entry)
         {
             if (KeySlot.Of(entry.Key) != keys.Slot || entry.IsExpired(keys.NowMs))
             {

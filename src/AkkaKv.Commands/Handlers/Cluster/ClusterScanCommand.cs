@@ -25,7 +25,7 @@ internal static class ClusterScanCommand
             return;
         }
 
-        var search = new Search { Cluster = cluster, Pattern = "*"u8, Count = DefaultCount, NowMs = context.NowMs, Found = [] };
+        var search = new ClusterScanState { Cluster = cluster, Pattern = "*"u8, Count = DefaultCount, NowMs = context.NowMs, Found = [] };
         if (!TryReadOptions(context, ref search))
         {
             return;
@@ -62,7 +62,7 @@ internal static class ClusterScanCommand
         }
     }
 
-    private static bool TryReadOptions(CommandContext context, ref Search search)
+    private static bool TryReadOptions(CommandContext context, ref ClusterScanState search)
     {
         for (int i = 2; i < context.Args.Count; i += 2)
         {
@@ -131,7 +131,7 @@ internal static class ClusterScanCommand
         return null;
     }
 
-    private ref struct Search
+    private ref struct ClusterScanState
     {
         public ClusterState Cluster;
         public ReadOnlySpan<byte> Pattern;
@@ -163,7 +163,7 @@ internal static class ClusterScanCommand
             return position;
         }
 
-        private static void Visit(ref Search search, Entry entry)
+        private static void Visit(ref ClusterScanState search, Entry entry)
         {
             int slot = KeySlot.Of(entry.Key);
             if (slot < search._firstSlot || slot > search.OnlySlot || !search.Cluster.Owns(slot))

@@ -103,7 +103,7 @@ internal static class SetSlotCommand
         SlotMoveReport? newest = context.Engine.Server.GetSlotMoves().FirstOrDefault(report => report.Move.Has(slot));
         if (newest is { IsBeingChecked: true } && !context.IsInTransaction && !context.IsInScript)
         {
-            context.Engine.Block(context.Session, new BlockedByMove(new OwnedArguments(context.Args)) { DeadlineMs = long.MaxValue });
+            context.Engine.Block(context.Session, new BlockedBySlotMove(new OwnedArguments(context.Args)) { DeadlineMs = long.MaxValue });
         }
         else if (context.Engine.Server.IsMoving(slot))
         {

@@ -7,7 +7,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.Cluster;
 
 /// <summary>
-/// CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys that this shard serves; <see cref="ForeignKeys"/> handles all others. From a master's stream
+/// CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys that this shard serves; <see cref="ForeignSlotKeys"/> handles all others. From a master's stream
 /// or a file, the command removes all named slots, even on a node without shards.
 /// </summary>
 internal static class SlotFlushCommands
@@ -104,7 +104,7 @@ internal static class SlotFlushCommands
     /// <summary>Keys left behind by a move are hidden and already being removed. Other foreign keys may be the only copy.</summary>
     private static void AnswerForForeign(CommandContext context, ClusterState cluster, IEnumerable<int> slots)
     {
-        ForeignKeys foreign = context.Engine.ForeignKeys;
+        ForeignSlotKeys foreign = context.Engine.ForeignKeys;
         int needed = slots.FirstOrDefault(slot => foreign.CountOf(slot) > 0 && !foreign.Proofs.AllowsRemoval(slot), -1);
         if (needed < 0)
         {
@@ -125,7 +125,7 @@ internal static class SlotFlushCommands
     private static void Remove(CommandContext context, List<SlotRange> ranges, bool inBackground, bool publishesEvents)
     {
         context.PropagateNothing();
-        var search = new Search(new bool[KeySlot.Count], []);
+        var search = new FlushedKeyCollector(new bool[KeySlot.Count], []);
         foreach (SlotRange range in ranges)
         {
             search.IsWanted.AsSpan(range.First, range.Count).Fill(true);
@@ -142,7 +142,7 @@ internal static class SlotFlushCommands
             ulong cursor = 0;
             do
             {
-                cursor = database.Scan(cursor, ref search, static (ref Search it, Entry entry) => it.Visit(entry));
+                cursor = database.Scan(cursor, ref search, static (ref FlushedKeyCollector it, Entry entry) => it.Visit(entry));
                 if (search.Found.Count >= (cursor == 0 ? 1 : KeysPerCommand))
                 {
                     RemoveFound(context, database, search.Found, inBackground, publishesEvents);
@@ -175,7 +175,7 @@ internal static class SlotFlushCommands
         keys.Clear();
     }
 
-    private readonly record struct Search(bool[] IsWanted, List<byte[]> Found)
+    private readonly record struct FlushedKeyCollector(bool[] IsWanted, List<byte[]> Found)
     {
         public void Visit(Entry entry)
         {

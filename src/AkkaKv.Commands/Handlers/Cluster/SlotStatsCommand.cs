@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 internal static class SlotStatsCommand
 {
     /// <summary>The metrics, in the order of Redis's reply.</summary>
-    private static readonly Metric[] Metrics =
+    private static readonly SlotStatsMetric[] Metrics =
     [
         new("key-count", SlotMetrics.None, (engine, _, slot) => engine.ForeignKeys.CountOf(slot)),
         new("memory-bytes", SlotMetrics.Memory, (_, bytes, slot) => bytes[slot]),
@@ -29,7 +29,7 @@ internal static class SlotStatsCommand
         }
 
         CommandEngine engine = context.Engine;
-        Metric[] shown = Array.FindAll(Metrics, metric => engine.Settings.SlotMetrics.HasFlag(metric.Needs));
+        SlotStatsMetric[] shown = Array.FindAll(Metrics, metric => engine.Settings.SlotMetrics.HasFlag(metric.Needs));
         if (ReadQuery(context, shown) is not { } query)
         {
             return;
@@ -38,7 +38,7 @@ internal static class SlotStatsCommand
         long[]? bytes = engine.Settings.SlotMetrics.HasFlag(SlotMetrics.Memory) ? engine.Slots.Memory.Find(context.NowMs, context.MayWait) : [];
         if (bytes is null)
         {
-            engine.Block(context.Session, new BlockedByMove(new OwnedArguments(context.Args)) { DeadlineMs = long.MaxValue });
+            engine.Block(context.Session, new BlockedBySlotMove(new OwnedArguments(context.Args)) { DeadlineMs = long.MaxValue });
             return;
         }
 
@@ -53,7 +53,7 @@ internal static class SlotStatsCommand
             reply.Array(2);
             reply.Integer(slot);
             reply.Map(shown.Length);
-            foreach (Metric metric in shown)
+            foreach (SlotStatsMetric metric in shown)
             {
                 reply.Bulk(metric.Name);
                 reply.Integer(metric.Read(engine, bytes, slot));
@@ -61,7 +61,7 @@ internal static class SlotStatsCommand
         }
     }
 
-    private static Query? ReadQuery(CommandContext context, Metric[] shown)
+    private static SlotStatsQuery? ReadQuery(CommandContext context, SlotStatsMetric[] shown)
     {
         if (context.IsWord(2, "ORDERBY"u8))
         {
@@ -85,10 +85,10 @@ internal static class SlotStatsCommand
             return null;
         }
 
-        return new Query(new SlotRange(first, last));
+        return new SlotStatsQuery(new SlotRange(first, last));
     }
 
-    private static Query? ReadOrder(CommandContext context, Metric[] shown)
+    private static SlotStatsQuery? ReadOrder(CommandContext context, SlotStatsMetric[] shown)
     {
         if (Array.Find(shown, metric => Ascii.EqualsIgnoreCase(context.Args[3], metric.Name)) is not { } order)
         {
@@ -96,7 +96,7 @@ internal static class SlotStatsCommand
             return null;
         }
 
-        var query = new Query(new SlotRange(0, KeySlot.Count - 1), order);
+        var query = new SlotStatsQuery(new SlotRange(0, KeySlot.Count - 1), order);
         (int limits, int directions) = (0, 0);
         for (int i = 4; i < context.Args.Count; i++)
         {
@@ -135,7 +135,7 @@ internal static class SlotStatsCommand
     /// <param name="Name">The metric's field name in the reply.</param>
     /// <param name="Needs">The statistics that must be enabled for this metric.</param>
     /// <param name="Read">Computes the value from the engine, the memory usage per slot, and the slot number.</param>
-    private sealed record Metric(string Name, SlotMetrics Needs, Func<CommandEngine, long[], int, long> Read);
+    private sealed record SlotStatsMetric(string Name, SlotMetrics Needs, Func<CommandEngine, long[], int, long> Read);
 
-    private sealed record Query(SlotRange Range, Metric? Order = null, int Limit = KeySlot.Count, bool IsAscending = false);
+    private sealed record SlotStatsQuery(SlotRange Range, SlotStatsMetric? Order = null, int Limit = KeySlot.Count, bool IsAscending = false);
 }

@@ -86,7 +86,7 @@ internal static class RoutedClientCommand
         (ClientSession session, CommandEngine engine, Arguments args) = (context.Session, context.Engine, context.Args);
         string? challenge = session.RouterChallenge;
         session.RouterChallenge = null;
-        if (challenge is null || !RouterProof.IsValid(args[3], engine.Settings.ClusterSecret.Value, challenge))
+        if (challenge is null || !RouterChallengeResponse.IsValid(args[3], engine.Settings.ClusterSecret.Value, challenge))
         {
             context.Reply.Error("WRONGPASS The router's cluster secret differs from this node's"u8);
             return;

@@ -12,7 +12,7 @@ internal static class TrackingCommands
     /// <summary>CLIENT TRACKING ON|OFF [REDIRECT id] [PREFIX prefix …] [BCAST] [OPTIN] [OPTOUT] [NOLOOP].</summary>
     public static void Tracking(CommandContext context)
     {
-        if (!TryReadOptions(context, out Options options))
+        if (!TryReadOptions(context, out ClientTrackingOptions options))
         {
             return;
         }
@@ -41,7 +41,7 @@ internal static class TrackingCommands
             IsBroadcast = options.Broadcast,
             IsNoLoop = options.NoLoop,
             RedirectTo = options.Redirect,
-            Selection = options.OptIn ? TrackingSelection.OptIn : options.OptOut ? TrackingSelection.OptOut : TrackingSelection.Everything,
+            Selection = options.OptIn ? TrackingOptMode.OptIn : options.OptOut ? TrackingOptMode.OptOut : TrackingOptMode.Everything,
             Prefixes = options.Prefixes,
         });
         context.Reply.Ok();
@@ -62,7 +62,7 @@ internal static class TrackingCommands
         {
             context.Reply.Error(ErrorText.Syntax);
         }
-        else if (tracking.Selection != (yes ? TrackingSelection.OptIn : TrackingSelection.OptOut))
+        else if (tracking.Selection != (yes ? TrackingOptMode.OptIn : TrackingOptMode.OptOut))
         {
             context.Reply.Error(
                 yes
@@ -116,9 +116,9 @@ internal static class TrackingCommands
             flags.Add("bcast");
         }
 
-        if (tracking.Selection != TrackingSelection.Everything)
+        if (tracking.Selection != TrackingOptMode.Everything)
         {
-            bool optIn = tracking.Selection == TrackingSelection.OptIn;
+            bool optIn = tracking.Selection == TrackingOptMode.OptIn;
             flags.Add(optIn ? "optin" : "optout");
             if (tracking.IsCachingGiven)
             {
@@ -139,9 +139,9 @@ internal static class TrackingCommands
         return flags;
     }
 
-    private static bool TryReadOptions(CommandContext context, out Options options)
+    private static bool TryReadOptions(CommandContext context, out ClientTrackingOptions options)
     {
-        options = new Options();
+        options = new ClientTrackingOptions();
         for (int i = 3; i < context.Args.Count; i++)
         {
             bool hasMore = i + 1 < context.Args.Count;
@@ -182,7 +182,7 @@ internal static class TrackingCommands
         return true;
     }
 
-    private static bool TryReadRedirection(CommandContext context, int index, Options options)
+    private static bool TryReadRedirection(CommandContext context, int index, ClientTrackingOptions options)
     {
         if (options.Redirect != 0)
         {
@@ -206,7 +206,7 @@ internal static class TrackingCommands
         return true;
     }
 
-    private static string? Check(SessionTracking? current, Options options)
+    private static string? Check(SessionTracking? current, ClientTrackingOptions options)
     {
         if (!options.Broadcast && options.Prefixes.Count > 0)
         {
@@ -228,7 +228,7 @@ internal static class TrackingCommands
             return "ERR You can't specify both OPTIN mode and OPTOUT mode";
         }
 
-        if ((options.OptIn && current?.Selection == TrackingSelection.OptOut) || (options.OptOut && current?.Selection == TrackingSelection.OptIn))
+        if ((options.OptIn && current?.Selection == TrackingOptMode.OptOut) || (options.OptOut && current?.Selection == TrackingOptMode.OptIn))
         {
             return "ERR You can't switch OPTIN/OPTOUT mode before disabling tracking for this client, and then re-enabling it with a different mode.";
         }
@@ -262,7 +262,7 @@ internal static class TrackingCommands
 
     private static string Text(byte[] prefix) => Encoding.Latin1.GetString(prefix);
 
-    private sealed class Options
+    private sealed class ClientTrackingOptions
     {
         public bool Broadcast { get; set; }
 

@@ -131,7 +131,7 @@ internal static class CuckooChangeCommands
                         return ProbabilisticFilterHelpers.Refuse(context, "Bad capacity"u8);
                     }
 
-                    if (!context.IsReplicated && !CuckooCreation.IsCapacity(number, context.Settings.Get(Setting.CuckooBucketSize)))
+                    if (!context.IsReplicated && !CuckooFilterCreation.IsCapacity(number, context.Settings.Get(Setting.CuckooBucketSize)))
                     {
                         return ProbabilisticFilterHelpers.Refuse(context, "Capacity must be in the range [cf-bucket-size * 2, 1073741824]"u8);
                     }
@@ -169,7 +169,7 @@ internal static class CuckooChangeCommands
 
         if (isNew)
         {
-            return CuckooCreation.TryCreate(context, capacity, out filter);
+            return CuckooFilterCreation.TryCreate(context, capacity, out filter);
         }
 
         filter = context.Database.EditCuckoo(entry);

@@ -27,7 +27,7 @@ internal static class GeoSearch
             last = i;
             RankRange range = view.InRange(new ScoreRange(cells[i].FirstScore, cells[i].EndScore, WithoutMin: false, WithoutMax: true));
             long rank = range.First;
-            for (SortedSetWalk walk = view.Walk(range.First, range.Count, downwards: false); walk.MoveNext(); rank++)
+            for (SortedSetEnumerator walk = view.Walk(range.First, range.Count, downwards: false); walk.MoveNext(); rank++)
             {
                 GeoPoint point = GeoCell.OfScore(walk.Score).Center;
                 if (shape.Contains(point, out double distance))

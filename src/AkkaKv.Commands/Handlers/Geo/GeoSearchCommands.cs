@@ -104,7 +104,7 @@ internal static class GeoSearchCommands
 
     private static Element MemberAt(SortedSetView view, long rank)
     {
-        SortedSetWalk walk = view.Walk(rank, 1, downwards: false);
+        SortedSetEnumerator walk = view.Walk(rank, 1, downwards: false);
         walk.MoveNext();
         return walk.Member;
     }

@@ -58,7 +58,7 @@ internal static class ReplicationInfo
 
         if (facts.Lease is { } lease)
         {
-            text.Field("write_lease", lease.Right switch { WriteRight.Granted => "held", WriteRight.Awaited => "awaited", _ => "lost" });
+            text.Field("write_lease", lease.Right switch { MasterWritePermission.Granted => "held", MasterWritePermission.Awaited => "awaited", _ => "lost" });
             text.Field("write_lease_remaining_ms", lease.RemainingMs);
             text.Field("write_lease_sentinels", lease.Sentinels);
         }

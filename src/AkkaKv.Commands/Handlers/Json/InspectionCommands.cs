@@ -50,22 +50,22 @@ internal static class InspectionCommands
 
     /// <summary>JSON.STRLEN key [path], in bytes.</summary>
     public static void StringLength(CommandContext context) =>
-        Length(context, JsonKind.String, new Refusals(NoKey: JsonErrors.NoSuchKey, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.ExpectedString));
+        Length(context, JsonKind.String, new JsonInspectionErrors(NoKey: JsonErrors.NoSuchKey, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.ExpectedString));
 
     /// <summary>JSON.ARRLEN key [path].</summary>
     public static void ArrayLength(CommandContext context) =>
-        Length(context, JsonKind.Array, new Refusals(NoKey: JsonErrors.NoSuchKey, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.NoArray));
+        Length(context, JsonKind.Array, new JsonInspectionErrors(NoKey: JsonErrors.NoSuchKey, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.NoArray));
 
     /// <summary>JSON.OBJLEN key [path].</summary>
     public static void ObjectLength(CommandContext context) =>
-        Length(context, JsonKind.Object, new Refusals(NoKey: JsonErrors.NoObject, NoMatch: null, OtherKind: JsonErrors.ExpectedObject));
+        Length(context, JsonKind.Object, new JsonInspectionErrors(NoKey: JsonErrors.NoObject, NoMatch: null, OtherKind: JsonErrors.ExpectedObject));
 
     /// <summary>JSON.OBJKEYS key [path].</summary>
     public static void ObjectKeys(CommandContext context)
     {
         using var request = new JsonRequest(context);
         if (!request.TryRead(1, out Entry entry)
-            || !TrySelect(request, entry, JsonKind.Object, new Refusals(NoKey: JsonErrors.NoSuchKey, NoMatch: null, OtherKind: JsonErrors.NoObject)))
+            || !TrySelect(request, entry, JsonKind.Object, new JsonInspectionErrors(NoKey: JsonErrors.NoSuchKey, NoMatch: null, OtherKind: JsonErrors.NoObject)))
         {
             return;
         }
@@ -99,7 +99,7 @@ internal static class InspectionCommands
         if ((context.Args.Count > 4 && !request.TryReadInteger(4, out start)) || (context.Args.Count > 5 && !request.TryReadInteger(5, out stop))
             || !request.TryRead(1, out Entry entry) || !request.TryParseValue(3, out JsonValue wanted) || !(entry.Exists || request.Fail(JsonErrors.NoSuchPath))
             || !TrySelect(request, entry, JsonKind.Array,
-                new Refusals(NoKey: JsonErrors.NoSuchPath, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.ExpectedArray))
+                new JsonInspectionErrors(NoKey: JsonErrors.NoSuchPath, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.ExpectedArray))
             || !TrySpendOnVisits(request))
         {
             return;
@@ -145,7 +145,7 @@ internal static class InspectionCommands
         context.Reply.Bulk("HELP                - this message"u8);
     }
 
-    private static void Length(CommandContext context, JsonKind kind, Refusals refusals)
+    private static void Length(CommandContext context, JsonKind kind, JsonInspectionErrors refusals)
     {
         using var request = new JsonRequest(context);
         if (!request.TryRead(1, out Entry entry) || !TrySelect(request, entry, kind, refusals))
@@ -164,7 +164,7 @@ internal static class InspectionCommands
     }
 
     /// <summary>Evaluates the JSON path in the second argument. Returns false if the reply has already been written.</summary>
-    private static bool TrySelect(in JsonRequest request, Entry entry, JsonKind kind, Refusals refusals)
+    private static bool TrySelect(in JsonRequest request, Entry entry, JsonKind kind, JsonInspectionErrors refusals)
     {
         ReadOnlySpan<byte> path = request.PathAt(2);
         if (!entry.Exists)
@@ -246,5 +246,5 @@ internal static class InspectionCommands
     /// <param name="NoKey">The error for a JSONPath on a missing key; a legacy path gets null.</param>
     /// <param name="NoMatch">The error for a legacy path that selects nothing; without one the reply is null.</param>
     /// <param name="OtherKind">The error for a legacy path whose first match has another type.</param>
-    private readonly record struct Refusals(string NoKey, string? NoMatch, string OtherKind);
+    private readonly record struct JsonInspectionErrors(string NoKey, string? NoMatch, string OtherKind);
 }

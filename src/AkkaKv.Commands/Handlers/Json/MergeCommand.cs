@@ -21,14 +21,14 @@ internal static class MergeCommand
             return;
         }
 
-        SetAction action = SetAction.Change;
+        JsonSetAction action = JsonSetAction.Change;
         if (!entry.Exists)
         {
-            SetPlan.SetRoot(context, 1, entry, patch);
+            JsonSetPlanner.SetRoot(context, 1, entry, patch);
         }
-        else if (!SetPlan.TryMake(request, entry, patch, SetCondition.Always, out action)
-            || (action == SetAction.Add && !SetPlan.TryAdd(request, context.Database.EditJson(entry), patch))
-            || (action == SetAction.Change && !TryMergeMatches(request, context.Database.EditJson(entry), patch)))
+        else if (!JsonSetPlanner.TryMake(request, entry, patch, SetCondition.Always, out action)
+            || (action == JsonSetAction.Add && !JsonSetPlanner.TryAdd(request, context.Database.EditJson(entry), patch))
+            || (action == JsonSetAction.Change && !TryMergeMatches(request, context.Database.EditJson(entry), patch)))
         {
             return;
         }
@@ -39,7 +39,7 @@ internal static class MergeCommand
     /// <summary>The matches are patched in path order, and one patch may move or remove a later match. So their locations are recorded by name.</summary>
     private static bool TryMergeMatches(in JsonRequest request, JsonEditor editor, JsonValue patch)
     {
-        long growth = SetPlan.GrowthOf(request, SetAction.Change, patch);
+        long growth = JsonSetPlanner.GrowthOf(request, JsonSetAction.Change, patch);
         if (!request.HasRoomFor(editor, growth) || !request.TrySpend((growth - (growth / request.Matches.Count)) / BytesPerStep))
         {
             return false;
@@ -47,7 +47,7 @@ internal static class MergeCommand
 
         for (int match = 0; match < request.Matches.Count; match++)
         {
-            if (!SetPlan.TryKeep(request, editor.Root, match))
+            if (!JsonSetPlanner.TryKeep(request, editor.Root, match))
             {
                 return false;
             }
@@ -61,7 +61,7 @@ internal static class MergeCommand
         {
             if (places.TryFind(place, editor.Root, location, out int depth))
             {
-                new Merger(editor, location, request.Workspace.Positions, emptyObject).Merge(depth, patch);
+                new MergePatchApplier(editor, location, request.Workspace.Positions, emptyObject).Merge(depth, patch);
             }
         }
 
@@ -69,7 +69,7 @@ internal static class MergeCommand
     }
 
     /// <summary>Patches the value at a prefix of the location buffer, and uses the rest of the buffer for its members.</summary>
-    private readonly ref struct Merger(JsonEditor editor, Span<int> location, List<int> removed, JsonValue emptyObject)
+    private readonly ref struct MergePatchApplier(JsonEditor editor, Span<int> location, List<int> removed, JsonValue emptyObject)
     {
         private readonly Span<int> _location = location;
 

@@ -24,7 +24,7 @@ internal static class MultiSetCommand
 
         using var request = new JsonRequest(context);
         Span<JsonValue> values = request.Workspace.Values(context.Args.Count / Width);
-        Span<long> actions = request.Workspace.Numbers(values.Length, (long)SetAction.None);
+        Span<long> actions = request.Workspace.Numbers(values.Length, (long)JsonSetAction.None);
         if (!TryPlan(request, values, actions, out long growth) || (growth > 0 && !HasRoom(request, values, growth)))
         {
             return;
@@ -38,10 +38,10 @@ internal static class MultiSetCommand
             request.Path.TryParse(context.Args[key + 1]);
             if (request.Path.IsRoot)
             {
-                SetPlan.SetRoot(context, key, entry, values[triplet]);
+                JsonSetPlanner.SetRoot(context, key, entry, values[triplet]);
             }
             else if (!Apply(
-                request, context.Database.EditJson(entry), (SetAction)actions[triplet], values[triplet], triplet == 0 ? 0 : ends[triplet - 1], ends[triplet]))
+                request, context.Database.EditJson(entry), (JsonSetAction)actions[triplet], values[triplet], triplet == 0 ? 0 : ends[triplet - 1], ends[triplet]))
             {
                 continue;
             }
@@ -84,29 +84,29 @@ internal static class MultiSetCommand
                 return false;
             }
 
-            SetAction action = SetAction.None;
-            if (!request.Path.IsRoot && !SetPlan.TryMake(request, entry, values[triplet], SetCondition.Always, out action))
+            JsonSetAction action = JsonSetAction.None;
+            if (!request.Path.IsRoot && !JsonSetPlanner.TryMake(request, entry, values[triplet], SetCondition.Always, out action))
             {
                 return false;
             }
 
             // Redis skips a triplet that sets nothing and still replies OK, so its replication stream may contain one.
-            if (action == SetAction.None && !request.Path.IsRoot && !request.Context.IsReplicated)
+            if (action == JsonSetAction.None && !request.Path.IsRoot && !request.Context.IsReplicated)
             {
                 return request.Fail(JsonErrors.NoParent);
             }
 
-            foreach (int match in action == SetAction.None ? [] : request.Matches.OutermostInEditOrder())
+            foreach (int match in action == JsonSetAction.None ? [] : request.Matches.OutermostInEditOrder())
             {
-                if (!SetPlan.TryKeep(request, request.Context.Database.ReadJson(entry), match))
+                if (!JsonSetPlanner.TryKeep(request, request.Context.Database.ReadJson(entry), match))
                 {
                     return false;
                 }
             }
 
             actions[triplet] = (long)action;
-            growth = Math.Min(growth + SetPlan.GrowthOf(request, action, values[triplet]), JsonLimits.TextSizeMax + 1);
-            if (action != SetAction.None && !request.HasMemoryFor(growth))
+            growth = Math.Min(growth + JsonSetPlanner.GrowthOf(request, action, values[triplet]), JsonLimits.TextSizeMax + 1);
+            if (action != JsonSetAction.None && !request.HasMemoryFor(growth))
             {
                 return false;
             }
@@ -136,7 +136,7 @@ internal static class MultiSetCommand
     }
 
     /// <summary>Stores a value at the recorded locations that still exist. Returns false if none does.</summary>
-    private static bool Apply(in JsonRequest request, JsonEditor editor, SetAction action, JsonValue value, int first, int end)
+    private static bool Apply(in JsonRequest request, JsonEditor editor, JsonSetAction action, JsonValue value, int first, int end)
     {
         JsonNamedLocations places = request.Workspace.NamedLocations;
         Span<int> location = stackalloc int[JsonLimits.DepthMax];
@@ -148,7 +148,7 @@ internal static class MultiSetCommand
                 continue;
             }
 
-            if (action == SetAction.Change)
+            if (action == JsonSetAction.Change)
             {
                 editor.Replace(location[..depth], value);
                 request.Edited();

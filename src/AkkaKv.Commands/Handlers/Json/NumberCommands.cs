@@ -8,20 +8,20 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// </summary>
 internal static class NumberCommands
 {
-    private enum Operation
+    private enum JsonNumberOperation
     {
         Add,
         Multiply,
         Raise,
     }
 
-    public static void Add(CommandContext context) => Run(context, Operation.Add, "json.numincrby"u8);
+    public static void Add(CommandContext context) => Run(context, JsonNumberOperation.Add, "json.numincrby"u8);
 
-    public static void Multiply(CommandContext context) => Run(context, Operation.Multiply, "json.nummultby"u8);
+    public static void Multiply(CommandContext context) => Run(context, JsonNumberOperation.Multiply, "json.nummultby"u8);
 
-    public static void Raise(CommandContext context) => Run(context, Operation.Raise, "json.numpowby"u8);
+    public static void Raise(CommandContext context) => Run(context, JsonNumberOperation.Raise, "json.numpowby"u8);
 
-    private static void Run(CommandContext context, Operation operation, ReadOnlySpan<byte> name)
+    private static void Run(CommandContext context, JsonNumberOperation operation, ReadOnlySpan<byte> name)
     {
         using var request = new JsonRequest(context);
         if (!request.TryOpen(context.Args[2], out JsonEditor editor) || !request.TryParseValue(3, out JsonValue operand)
@@ -59,7 +59,7 @@ internal static class NumberCommands
 
     /// <summary>Computes the new numbers of all matches before storing any, because one result may be refused.</summary>
     private static bool TryCompute(
-        in JsonRequest request, JsonEditor editor, Operation operation, JsonValue operand, ReadOnlySpan<int> order, Span<JsonValue> results)
+        in JsonRequest request, JsonEditor editor, JsonNumberOperation operation, JsonValue operand, ReadOnlySpan<int> order, Span<JsonValue> results)
     {
         JsonMatches matches = request.Matches;
         long growth = 0;
@@ -85,22 +85,22 @@ internal static class NumberCommands
     }
 
     /// <summary>Applies an arithmetic operation to a JSON number. Returns a missing value if the result is not finite.</summary>
-    private static JsonValue Compute(JsonParser parser, Operation operation, JsonValue number, JsonValue operand)
+    private static JsonValue Compute(JsonParser parser, JsonNumberOperation operation, JsonValue number, JsonValue operand)
     {
-        if (number.Kind == JsonKind.Integer && operand.Kind == JsonKind.Integer && (operation != Operation.Raise || operand.Integer >= 0))
+        if (number.Kind == JsonKind.Integer && operand.Kind == JsonKind.Integer && (operation != JsonNumberOperation.Raise || operand.Integer >= 0))
         {
             return parser.Integer(operation switch
             {
-                Operation.Add => unchecked(number.Integer + operand.Integer),
-                Operation.Multiply => unchecked(number.Integer * operand.Integer),
+                JsonNumberOperation.Add => unchecked(number.Integer + operand.Integer),
+                JsonNumberOperation.Multiply => unchecked(number.Integer * operand.Integer),
                 _ => Power(number.Integer, operand.Integer),
             });
         }
 
         double result = operation switch
         {
-            Operation.Add => number.Float + operand.Float,
-            Operation.Multiply => number.Float * operand.Float,
+            JsonNumberOperation.Add => number.Float + operand.Float,
+            JsonNumberOperation.Multiply => number.Float * operand.Float,
             _ => Math.Pow(number.Float, operand.Float),
         };
         return double.IsFinite(result) ? parser.Float(result) : default;

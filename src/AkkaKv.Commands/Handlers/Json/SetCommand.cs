@@ -17,22 +17,22 @@ internal static class SetCommand
             return;
         }
 
-        SetAction action;
+        JsonSetAction action;
         if (request.Path.IsRoot || !entry.Exists)
         {
-            action = condition == (entry.Exists ? SetCondition.IfMissing : SetCondition.IfPresent) ? SetAction.None : SetAction.Change;
-            if (action == SetAction.Change && !request.Path.IsRoot)
+            action = condition == (entry.Exists ? SetCondition.IfMissing : SetCondition.IfPresent) ? JsonSetAction.None : JsonSetAction.Change;
+            if (action == JsonSetAction.Change && !request.Path.IsRoot)
             {
                 request.Fail(JsonErrors.NotAtRoot);
                 return;
             }
 
-            if (action == SetAction.Change)
+            if (action == JsonSetAction.Change)
             {
-                SetPlan.SetRoot(context, 1, entry, value);
+                JsonSetPlanner.SetRoot(context, 1, entry, value);
             }
         }
-        else if (!SetPlan.TryMake(request, entry, value, condition, out action) || !TryApply(request, context.Database.EditJson(entry), action, value))
+        else if (!JsonSetPlanner.TryMake(request, entry, value, condition, out action) || !TryApply(request, context.Database.EditJson(entry), action, value))
         {
             return;
         }
@@ -76,9 +76,9 @@ internal static class SetCommand
     }
 
     /// <summary>Answers OK and announces the change, or answers null if there was none.</summary>
-    public static void Finish(in JsonRequest request, SetAction action, ReadOnlySpan<byte> name)
+    public static void Finish(in JsonRequest request, JsonSetAction action, ReadOnlySpan<byte> name)
     {
-        if (action == SetAction.None)
+        if (action == JsonSetAction.None)
         {
             request.Reply.NullBulk();
             return;
@@ -95,11 +95,11 @@ internal static class SetCommand
         : context.IsWord(index, "FP64"u8) ? FloatPrecision.F64
         : FloatPrecision.AsWritten;
 
-    private static bool TryApply(in JsonRequest request, JsonEditor editor, SetAction action, JsonValue value)
+    private static bool TryApply(in JsonRequest request, JsonEditor editor, JsonSetAction action, JsonValue value)
     {
-        if (action != SetAction.Change)
+        if (action != JsonSetAction.Change)
         {
-            return action == SetAction.None || SetPlan.TryAdd(request, editor, value);
+            return action == JsonSetAction.None || JsonSetPlanner.TryAdd(request, editor, value);
         }
 
         JsonMatches matches = request.Matches;

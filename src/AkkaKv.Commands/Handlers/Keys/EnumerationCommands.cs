@@ -89,7 +89,7 @@ internal static class EnumerationCommands
     {
         context.Engine.Propagation.SendSeparately();
         Database database = context.Database;
-        ForeignKeys foreign = context.Engine.ForeignKeys;
+        ForeignSlotKeys foreign = context.Engine.ForeignKeys;
         long hidden = foreign.CountIn(database);
 
         // On a replica an expired key stays until the master removes it, and all keys may be of that kind.
@@ -166,7 +166,7 @@ internal static class EnumerationCommands
         public long NowMs;
 
         /// <summary>The keys of other shards' slots, which are hidden from clients.</summary>
-        public ForeignKeys Foreign;
+        public ForeignSlotKeys Foreign;
 
         /// <summary>Matching keys that have expired, to be removed afterwards. If null, they are only skipped.</summary>
         public List<byte[]>? Expired;

@@ -90,6 +90,6 @@ internal static class ObjectCommands
     private static bool IsInteger(Entry entry, out long number)
     {
         number = 0;
-        return entry.Type == DataType.String && entry.Form == StringForm.Plain && DecimalNumber.TryParse(entry.StringValue, out number);
+        return entry.Type == DataType.String && entry.Form == StringEncodingHint.Plain && DecimalNumber.TryParse(entry.StringValue, out number);
     }
 }

@@ -59,7 +59,7 @@ internal static class BlockingMoveCommands
         context.PropagateArgument(context.Args[2]);
     }
 
-    private sealed class MoveWait(ListEnd from, ListEnd to) : KeyWait
+    private sealed class MoveWait(ListEnd from, ListEnd to) : BlockingCommandHandler
     {
         public override DataType Type => DataType.List;
 

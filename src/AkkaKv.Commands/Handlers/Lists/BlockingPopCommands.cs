@@ -72,7 +72,7 @@ internal static class BlockingPopCommands
         return false;
     }
 
-    private sealed class PopWait(ListEnd end) : KeyWait
+    private sealed class PopWait(ListEnd end) : BlockingCommandHandler
     {
         public ListEnd End => end;
 
@@ -85,7 +85,7 @@ internal static class BlockingPopCommands
         }
     }
 
-    private sealed class PopRangeWait(ListEnd end, long count) : KeyWait
+    private sealed class PopRangeWait(ListEnd end, long count) : BlockingCommandHandler
     {
         public override DataType Type => DataType.List;
 

@@ -11,7 +11,7 @@ internal static class PositionCommand
 {
     public static void Run(CommandContext context)
     {
-        if (!TryReadOptions(context, out Options options))
+        if (!TryReadOptions(context, out LposOptions options))
         {
             return;
         }
@@ -32,7 +32,7 @@ internal static class PositionCommand
         ListView list = context.Database.ReadList(entry);
         long length = list.Count;
         long compared = options.MaxLength == 0 ? length : Math.Min(options.MaxLength, length);
-        var search = new Search(context.Reply, options);
+        var search = new LposMatchWriter(context.Reply, options);
         if (options.Rank > 0)
         {
             long index = 0;
@@ -63,7 +63,7 @@ internal static class PositionCommand
         search.Complete();
     }
 
-    private static void ReplyNothing(CommandContext context, in Options options)
+    private static void ReplyNothing(CommandContext context, in LposOptions options)
     {
         if (options.Count >= 0)
         {
@@ -75,7 +75,7 @@ internal static class PositionCommand
         }
     }
 
-    private static bool TryReadOptions(CommandContext context, out Options options)
+    private static bool TryReadOptions(CommandContext context, out LposOptions options)
     {
         long rank = 1;
         long count = -1;
@@ -126,17 +126,17 @@ internal static class PositionCommand
             }
         }
 
-        options = new Options(rank, count, maxLength);
+        options = new LposOptions(rank, count, maxLength);
         return true;
     }
 
     /// <param name="Rank">LPOS's RANK: the first match to return, counted from the end if negative.</param>
     /// <param name="Count">LPOS's COUNT: the number of matches to return; 0 for all, -1 for one match that is not in an array.</param>
     /// <param name="MaxLength">LPOS's MAXLEN: the number of elements to examine; 0 for all.</param>
-    private readonly record struct Options(long Rank, long Count, long MaxLength);
+    private readonly record struct LposOptions(long Rank, long Count, long MaxLength);
 
     /// <summary>Counts matches and writes the requested ones.</summary>
-    private ref struct Search
+    private ref struct LposMatchWriter
     {
         private readonly ReplyWriter _reply;
         private readonly long _wanted;
@@ -144,7 +144,7 @@ internal static class PositionCommand
         private long _skipped;
         private long _found;
 
-        public Search(ReplyWriter reply, in Options options)
+        public LposMatchWriter(ReplyWriter reply, in LposOptions options)
         {
             _reply = reply;
 

@@ -76,7 +76,7 @@ internal static class DropCommands
 
         var keys = new List<byte[]>();
         var scope = new QueryScope { NowMs = context.NowMs, Reply = context.Reply, Slots = context.Engine.Cluster is { } cluster ? cluster.Owns : null };
-        using var matcher = new QueryMatcher(entry.Index, new Query(new AllNode(), Nearest: null), scope, Scorer.None);
+        using var matcher = new QueryMatcher(entry.Index, new Query(new MatchAllNode(), Nearest: null), scope, Scorer.None);
         foreach (WorkStep _ in matcher.Run(Add))
         {
         }

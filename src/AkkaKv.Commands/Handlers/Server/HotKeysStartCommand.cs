@@ -16,7 +16,7 @@ internal static class HotKeysStartCommand
 
     public static void Run(CommandContext context)
     {
-        CallRecorder calls = context.Engine.Calls;
+        CommandCallRecorder calls = context.Engine.Calls;
         if (calls.HotKeys?.IsActive(context.NowMs) == true)
         {
             context.Reply.Error("ERR hotkey tracking session already in progress"u8);

@@ -78,7 +78,7 @@ internal sealed record MemoryBreakdown
     public static MemoryBreakdown Of(CommandEngine engine)
     {
         ReplicationFacts replication = engine.Replication.GetFacts();
-        long backlog = CountedMemory.BacklogOf(replication);
+        long backlog = MaxMemoryAccounting.BacklogOf(replication);
         long normal = 0;
         long replicas = replication.BufferBytes - backlog;
         foreach (ClientSession session in engine.Sessions.InAnyOrder)
@@ -113,7 +113,7 @@ internal sealed record MemoryBreakdown
             ReplicaClients = replicas,
             Backlog = backlog,
             AofBuffer = engine.Server.GetAof().BufferMemory,
-            TrackingAndScripts = CountedMemory.Remembered(engine),
+            TrackingAndScripts = MaxMemoryAccounting.Remembered(engine),
             ReplicationBuffers = replication.BufferBytes,
             Tables = tables,
             ExpiryIndexes = expiryIndexes,

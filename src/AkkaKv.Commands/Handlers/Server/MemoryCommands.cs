@@ -57,7 +57,7 @@ internal static class MemoryCommands
             CultureInfo.InvariantCulture,
             $"used {memory.Used}, active {memory.Active}, resident {memory.Resident}, reserved {memory.Reserved}, in large blocks {memory.Large}\n");
         text.Append("block size     in use       free      pages  filled\n");
-        foreach (BlockSizeMemory size in context.Store.DescribeBlockSizes())
+        foreach (SlabSizeClassUsage size in context.Store.DescribeBlockSizes())
         {
             text.Append(
                 CultureInfo.InvariantCulture,

@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Handlers.Sets;
 internal static class SetAlgebraCommands
 {
     /// <summary>A set operation that builds its result from the operand sets.</summary>
-    private delegate void Operation(in SetOperands sets, SetBuilder result);
+    private delegate void SetAlgebraOperation(in SetOperands sets, SetBuilder result);
 
     /// <summary>SUNION key….</summary>
     public static void Union(CommandContext context) => Answer(context, SetAlgebra.Unite);
@@ -123,7 +123,7 @@ internal static class SetAlgebraCommands
         return true;
     }
 
-    private static void Answer(CommandContext context, Operation operation)
+    private static void Answer(CommandContext context, SetAlgebraOperation operation)
     {
         Span<Entry> room = stackalloc Entry[SetOperands.StackMax];
         if (SetOperands.TryRead(context, 1, context.Args.Count - 1, room, out SetOperands sets))
@@ -134,7 +134,7 @@ internal static class SetAlgebraCommands
         }
     }
 
-    private static void Store(CommandContext context, ReadOnlySpan<byte> eventName, Operation operation)
+    private static void Store(CommandContext context, ReadOnlySpan<byte> eventName, SetAlgebraOperation operation)
     {
         Span<Entry> room = stackalloc Entry[SetOperands.StackMax];
         if (!SetOperands.TryRead(context, 2, context.Args.Count - 2, room, out SetOperands sets))

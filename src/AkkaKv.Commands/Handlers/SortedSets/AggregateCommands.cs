@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 /// <summary>ZUNION, ZINTER, ZDIFF, ZUNIONSTORE, ZINTERSTORE, ZDIFFSTORE and ZINTERCARD, which combine sorted sets and sets.</summary>
 internal static class AggregateCommands
 {
-    private delegate void Operation(Database database, AggregateRequest request, SortedSetEditor result);
+    private delegate void SortedSetAlgebraOperation(Database database, AggregateRequest request, SortedSetEditor result);
 
     /// <summary>ZUNION numkeys key [key ...] [WEIGHTS weight ...] [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES].</summary>
     public static void Union(CommandContext context) => Answer(context, AggregateOptionFlags.Scores | AggregateOptionFlags.WithScores, Union);
@@ -50,7 +50,7 @@ internal static class AggregateCommands
         context.Reply.Integer(count);
     }
 
-    private static void Answer(CommandContext context, AggregateOptionFlags words, Operation operation)
+    private static void Answer(CommandContext context, AggregateOptionFlags words, SortedSetAlgebraOperation operation)
     {
         if (AggregateRequest.TryRead(context, 1, words) is not { } request)
         {
@@ -62,7 +62,7 @@ internal static class AggregateCommands
         context.WriteMembers(result.View, new RankRange(0, result.View.Count), downwards: false, request.WithScores);
     }
 
-    private static void Store(CommandContext context, AggregateOptionFlags words, Operation operation, ReadOnlySpan<byte> name)
+    private static void Store(CommandContext context, AggregateOptionFlags words, SortedSetAlgebraOperation operation, ReadOnlySpan<byte> name)
     {
         if (AggregateRequest.TryRead(context, 2, words) is not { } request)
         {

@@ -38,7 +38,7 @@ internal ref struct AggregateSourceEnumerator
 {
     private readonly bool _isSet;
     private SetEnumerator _members;
-    private SortedSetWalk _elements;
+    private SortedSetEnumerator _elements;
 
     public AggregateSourceEnumerator(Database database, Entry entry)
     {

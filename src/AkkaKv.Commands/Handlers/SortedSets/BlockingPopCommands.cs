@@ -33,7 +33,7 @@ internal static class BlockingPopCommands
         }
     }
 
-    private static void ServeOrWait(CommandContext context, KeyWait wait, int firstKey, int keyCount, long deadlineMs)
+    private static void ServeOrWait(CommandContext context, BlockingCommandHandler wait, int firstKey, int keyCount, long deadlineMs)
     {
         if (!PopCommands.TryFindFirst(context, firstKey, keyCount, out int key, out Entry entry))
         {
@@ -51,7 +51,7 @@ internal static class BlockingPopCommands
     }
 
     /// <summary>BZPOPMIN and BZPOPMAX: one member; key, member and score in one array.</summary>
-    private sealed class PopWait(bool fromTop) : KeyWait
+    private sealed class PopWait(bool fromTop) : BlockingCommandHandler
     {
         public override DataType Type => DataType.ZSet;
 
@@ -66,7 +66,7 @@ internal static class BlockingPopCommands
     }
 
     /// <summary>BZMPOP: pops the requested number of members from one key.</summary>
-    private sealed class MultiPopWait(PopRequest request) : KeyWait
+    private sealed class MultiPopWait(PopRequest request) : BlockingCommandHandler
     {
         public override DataType Type => DataType.ZSet;
 

@@ -52,7 +52,7 @@ internal static class LookupCommands
     /// <summary>ZLEXCOUNT key min max.</summary>
     public static void CountByMember(CommandContext context)
     {
-        if (context.TryReadMemberRange(2, 3, out MemberRange range) && context.TryRead(context.Args[1], DataType.ZSet, out Entry entry))
+        if (context.TryReadMemberRange(2, 3, out LexMemberRange range) && context.TryRead(context.Args[1], DataType.ZSet, out Entry entry))
         {
             context.Reply.Integer(entry.Exists ? context.Database.ReadSortedSet(entry).InRange(range).Count : 0);
         }

@@ -82,7 +82,7 @@ internal static class PopCommands
             context.Reply.Array(asPairs ? count : count * 2);
         }
 
-        for (SortedSetWalk walk = view.Walk(fromTop ? view.Count - 1 : 0, count, fromTop); walk.MoveNext();)
+        for (SortedSetEnumerator walk = view.Walk(fromTop ? view.Count - 1 : 0, count, fromTop); walk.MoveNext();)
         {
             if (asPairs)
             {

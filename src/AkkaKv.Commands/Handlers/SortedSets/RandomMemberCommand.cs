@@ -81,7 +81,7 @@ internal static class RandomMemberCommand
     private static void WriteByWalk(CommandContext context, SortedSetView view, long wanted, bool withScores)
     {
         long left = view.Count;
-        for (SortedSetWalk walk = view.GetEnumerator(); wanted > 0 && walk.MoveNext(); left--)
+        for (SortedSetEnumerator walk = view.GetEnumerator(); wanted > 0 && walk.MoveNext(); left--)
         {
             if (wanted == left || RandomBelow(context, left) < wanted)
             {
@@ -106,7 +106,7 @@ internal static class RandomMemberCommand
 
     private static void WriteAt(CommandContext context, SortedSetView view, long rank, bool withScores)
     {
-        SortedSetWalk walk = view.Walk(rank, 1, downwards: false);
+        SortedSetEnumerator walk = view.Walk(rank, 1, downwards: false);
         walk.MoveNext();
         context.WriteMember(walk, withScores);
     }

@@ -57,7 +57,7 @@ internal static class RangeCommands
         bool downwards = request.Downwards;
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         long left = request.Kind == RangeKind.Rank && range.Count > limits.ZsetMaxListpackEntries ? 0 : limits.ZsetMaxListpackEntries;
-        for (SortedSetWalk walk = view.Walk(downwards ? range.First + range.Count - 1 : range.First, range.Count, downwards); walk.MoveNext();)
+        for (SortedSetEnumerator walk = view.Walk(downwards ? range.First + range.Count - 1 : range.First, range.Count, downwards); walk.MoveNext();)
         {
             // Redis starts with a compact sorted set, which turns the score -0 into 0, unless it knows in advance that the result is too large.
             left = walk.Member.Length <= limits.ZsetMaxListpackValue ? left - 1 : -1;

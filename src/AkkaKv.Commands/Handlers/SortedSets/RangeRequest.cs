@@ -36,7 +36,7 @@ internal enum RangeDirection
 internal ref struct RangeRequest
 {
     private ScoreRange _scores;
-    private MemberRange _members;
+    private LexMemberRange _members;
     private long _start;
     private long _stop;
     private long _offset;

@@ -54,7 +54,7 @@ internal static class RemoveCommands
     public static void RemoveByMember(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (context.TryReadMemberRange(2, 3, out MemberRange range) && TryOpen(context, key, out Entry entry))
+        if (context.TryReadMemberRange(2, 3, out LexMemberRange range) && TryOpen(context, key, out Entry entry))
         {
             SortedSetEditor editor = context.Database.EditSortedSet(entry);
             Remove(context, key, editor, editor.View.InRange(range), "zremrangebylex"u8);

@@ -52,11 +52,11 @@ internal static class ScoreArguments
     }
 
     /// <summary>Parses a lexicographic range with bounds such as "[a", "(a", "-" or "+".</summary>
-    public static bool TryReadMemberRange(this CommandContext context, int minIndex, int maxIndex, out MemberRange range)
+    public static bool TryReadMemberRange(this CommandContext context, int minIndex, int maxIndex, out LexMemberRange range)
     {
-        if (TryReadLimit(context.Args[minIndex], out MemberLimit min) && TryReadLimit(context.Args[maxIndex], out MemberLimit max))
+        if (TryReadLimit(context.Args[minIndex], out LexRangeLimit min) && TryReadLimit(context.Args[maxIndex], out LexRangeLimit max))
         {
-            range = new MemberRange(min, max);
+            range = new LexMemberRange(min, max);
             return true;
         }
 
@@ -87,7 +87,7 @@ internal static class ScoreArguments
         }
     }
 
-    private static bool TryReadLimit(ReadOnlySpan<byte> text, out MemberLimit limit)
+    private static bool TryReadLimit(ReadOnlySpan<byte> text, out LexRangeLimit limit)
     {
         limit = default;
         if (text.IsEmpty)
@@ -99,16 +99,16 @@ internal static class ScoreArguments
         switch (text[0])
         {
             case (byte)'[':
-                limit = MemberLimit.At(text[1..], excluded: false);
+                limit = LexRangeLimit.At(text[1..], excluded: false);
                 return true;
             case (byte)'(':
-                limit = MemberLimit.At(text[1..], excluded: true);
+                limit = LexRangeLimit.At(text[1..], excluded: true);
                 return true;
             case (byte)'-' when isAlone:
-                limit = MemberLimit.Lowest;
+                limit = LexRangeLimit.Lowest;
                 return true;
             case (byte)'+' when isAlone:
-                limit = MemberLimit.Highest;
+                limit = LexRangeLimit.Highest;
                 return true;
             default:
                 return false;

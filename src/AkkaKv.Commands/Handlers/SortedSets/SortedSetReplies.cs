@@ -10,7 +10,7 @@ internal static class SortedSetReplies
         context.Reply.Array(withScores && context.Reply.RespVersion == 2 ? count * 2 : count);
 
     /// <summary>Writes the iterator's current member.</summary>
-    public static void WriteMember(this CommandContext context, SortedSetWalk element, bool withScores)
+    public static void WriteMember(this CommandContext context, SortedSetEnumerator element, bool withScores)
     {
         if (withScores && context.Reply.RespVersion > 2)
         {
@@ -29,7 +29,7 @@ internal static class SortedSetReplies
     {
         context.BeginMembers(range.Count, withScores);
         long first = downwards ? range.First + range.Count - 1 : range.First;
-        for (SortedSetWalk walk = view.Walk(first, range.Count, downwards); walk.MoveNext();)
+        for (SortedSetEnumerator walk = view.Walk(first, range.Count, downwards); walk.MoveNext();)
         {
             context.WriteMember(walk, withScores);
         }

@@ -56,7 +56,7 @@ internal static class SortedSetResultStorage
 
         SortedSetView view = context.Database.ReadSortedSet(entry);
         long done = 0;
-        foreach (SortedSetWalk element in view)
+        foreach (SortedSetEnumerator element in view)
         {
             if (done % MembersPerCommand == 0)
             {
@@ -76,7 +76,7 @@ internal static class SortedSetResultStorage
     private static void PropagateNegativeZeros(CommandContext context, ReadOnlySpan<byte> key, SortedSetView view)
     {
         RankRange zeros = view.InRange(new ScoreRange(0, 0, WithoutMin: false, WithoutMax: false));
-        for (SortedSetWalk walk = view.Walk(zeros.First, zeros.Count, downwards: false); walk.MoveNext();)
+        for (SortedSetEnumerator walk = view.Walk(zeros.First, zeros.Count, downwards: false); walk.MoveNext();)
         {
             if (double.IsNegative(walk.Score))
             {

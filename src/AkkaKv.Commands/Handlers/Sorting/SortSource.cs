@@ -83,7 +83,7 @@ internal ref struct SortSource
         if (entry.Type == DataType.ZSet)
         {
             long rank = isDescending ? length - 1 - window.First : window.First;
-            SortedSetWalk walk = context.Database.ReadSortedSet(entry).Walk(rank, window.Count, isDescending);
+            SortedSetEnumerator walk = context.Database.ReadSortedSet(entry).Walk(rank, window.Count, isDescending);
             while (walk.MoveNext())
             {
                 Add(walk.Member);

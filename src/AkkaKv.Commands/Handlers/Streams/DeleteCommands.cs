@@ -15,7 +15,7 @@ internal static class DeleteCommands
     /// <summary>XDELEX key [KEEPREF | DELREF | ACKED] IDS count id…: the outcome for each id.</summary>
     public static void Delete(CommandContext context)
     {
-        if (context.TryWrite(context.Args[1], DataType.Stream, out Entry entry) && TryReadOptions(context, 2, out ReferencePolicy policy, out IdList ids))
+        if (context.TryWrite(context.Args[1], DataType.Stream, out Entry entry) && TryReadOptions(context, 2, out PendingEntryDeletionPolicy policy, out IdList ids))
         {
             DeleteAll(context, entry, default, policy, ids);
         }
@@ -24,7 +24,7 @@ internal static class DeleteCommands
     /// <summary>XACKDEL key group [KEEPREF | DELREF | ACKED] IDS count id…: the outcome for each id.</summary>
     public static void AcknowledgeAndDelete(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.Stream, out Entry entry) && TryReadOptions(context, 3, out ReferencePolicy policy, out IdList ids))
+        if (context.TryRead(context.Args[1], DataType.Stream, out Entry entry) && TryReadOptions(context, 3, out PendingEntryDeletionPolicy policy, out IdList ids))
         {
             StreamGroup group = entry.Exists ? context.Database.ReadStream(entry).FindGroup(context.Args[2]) : default;
             DeleteAll(context, group.Exists ? entry : default, group, policy, ids);
@@ -32,7 +32,7 @@ internal static class DeleteCommands
     }
 
     /// <summary>If a group is given, only entries pending in it are affected.</summary>
-    private static void DeleteAll(CommandContext context, Entry entry, StreamGroup group, ReferencePolicy policy, IdList ids)
+    private static void DeleteAll(CommandContext context, Entry entry, StreamGroup group, PendingEntryDeletionPolicy policy, IdList ids)
     {
         if (!entry.Exists)
         {
@@ -67,19 +67,19 @@ internal static class DeleteCommands
         }
     }
 
-    private static int DeleteOne(CommandContext context, in StreamEditor stream, StreamGroup group, ReferencePolicy policy, StreamId id)
+    private static int DeleteOne(CommandContext context, in StreamEditor stream, StreamGroup group, PendingEntryDeletionPolicy policy, StreamId id)
     {
         if (group.Exists && !context.Acknowledge(stream, group, id))
         {
             return NotFound;
         }
 
-        if (policy == ReferencePolicy.Acknowledged && (stream.View.IsUnread(id) || stream.View.IsPending(id)))
+        if (policy == PendingEntryDeletionPolicy.Acknowledged && (stream.View.IsUnread(id) || stream.View.IsPending(id)))
         {
             return StillNeeded;
         }
 
-        if (policy == ReferencePolicy.Delete)
+        if (policy == PendingEntryDeletionPolicy.Delete)
         {
             context.AcknowledgeEverywhere(stream, id);
         }
@@ -93,9 +93,9 @@ internal static class DeleteCommands
         return Deleted;
     }
 
-    private static bool TryReadOptions(CommandContext context, int first, out ReferencePolicy policy, out IdList ids)
+    private static bool TryReadOptions(CommandContext context, int first, out PendingEntryDeletionPolicy policy, out IdList ids)
     {
-        policy = ReferencePolicy.None;
+        policy = PendingEntryDeletionPolicy.None;
         ids = default;
         for (int i = first; i < context.Args.Count; i++)
         {

@@ -7,14 +7,14 @@ internal ref struct GroupAwareTrim : ITrimFilter
 {
     private readonly CommandContext _context;
     private readonly StreamEditor _stream;
-    private readonly ReferencePolicy _policy;
+    private readonly PendingEntryDeletionPolicy _policy;
     private bool _hasKept;
 
     // The number of entries removed after an entry that is kept.
     private long _gapCount;
     private StreamId _lastGap;
 
-    private GroupAwareTrim(CommandContext context, in StreamEditor stream, ReferencePolicy policy)
+    private GroupAwareTrim(CommandContext context, in StreamEditor stream, PendingEntryDeletionPolicy policy)
     {
         _context = context;
         _stream = stream;
@@ -25,7 +25,7 @@ internal ref struct GroupAwareTrim : ITrimFilter
     public static long Run(CommandContext context, in StreamEditor stream, in TrimOptions options)
     {
         GroupAwareTrim filter = new(context, stream, options.Policy);
-        long deleted = options.Policy is ReferencePolicy.None or ReferencePolicy.Keep ? stream.Trim(options.Trim) : stream.Trim(options.Trim, ref filter);
+        long deleted = options.Policy is PendingEntryDeletionPolicy.None or PendingEntryDeletionPolicy.Keep ? stream.Trim(options.Trim) : stream.Trim(options.Trim, ref filter);
         if (deleted > filter._gapCount)
         {
             context.PropagateInstead(4);
@@ -46,7 +46,7 @@ internal ref struct GroupAwareTrim : ITrimFilter
     /// <inheritdoc/>
     public TrimDecision Decide(StreamId id)
     {
-        if (_policy == ReferencePolicy.Delete)
+        if (_policy == PendingEntryDeletionPolicy.Delete)
         {
             _context.AcknowledgeEverywhere(_stream, id);
             return TrimDecision.Remove;

@@ -148,8 +148,8 @@ internal static class StreamReadCommands
             return;
         }
 
-        KeyWait wait = context.Settings.RepliesAsRedis8 || request.Claims || request.AsksForLastEntry(context)
-            ? new RepeatingStreamWait(request, ids.ToArray())
+        BlockingCommandHandler wait = context.Settings.RepliesAsRedis8 || request.Claims || request.AsksForLastEntry(context)
+            ? new RetryingStreamReadWait(request, ids.ToArray())
             : new StreamWait(request, ids.ToArray());
         context.WaitForKeys(wait, request.FirstKey, request.KeyCount, request.DeadlineMs);
         if (request.Claims && context.MayWait)

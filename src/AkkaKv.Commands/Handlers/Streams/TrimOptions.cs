@@ -18,7 +18,7 @@ internal struct TrimOptions
     public StreamTrim Trim;
 
     /// <summary>How trimming treats entries that consumer groups still need.</summary>
-    public ReferencePolicy Policy;
+    public PendingEntryDeletionPolicy Policy;
 
     /// <summary>The argument with the producer of XADD's IDMP or IDMPAUTO; 0 if there is none.</summary>
     public int ProducerArgument;
@@ -45,7 +45,7 @@ internal struct TrimOptions
     public readonly bool Trims => ThresholdArgument > 0;
 
     /// <summary>Whether Redis 7.0 knows all options that were given, so that the command can be propagated with them.</summary>
-    public readonly bool IsKnownToRedis70 => Policy == ReferencePolicy.None && ProducerArgument == 0;
+    public readonly bool IsKnownToRedis70 => Policy == PendingEntryDeletionPolicy.None && ProducerArgument == 0;
 
     /// <summary>Reads XADD's arguments up to the id; on failure the error is written.</summary>
     public static bool TryReadForAdd(CommandContext context, out TrimOptions options) => TryRead(context, isAdd: true, out options);

@@ -164,7 +164,7 @@ internal static class BoundedIncrementCommand
         Entry entry = context.StoreString(key, text, setsExpiry || persists ? expireAtMs : present);
         if (request.IsFloat)
         {
-            entry.Form = StringForm.Text;
+            entry.Form = StringEncodingHint.Text;
         }
 
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, request.IsFloat ? "incrbyfloat"u8 : "incrby"u8, key);

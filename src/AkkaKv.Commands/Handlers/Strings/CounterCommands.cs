@@ -68,7 +68,7 @@ internal static class CounterCommands
 
         byte[] text = value.ToHumanText();
         Entry result = context.UpdateString(key, entry, text);
-        result.Form = StringForm.Text;
+        result.Form = StringEncodingHint.Text;
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "incrbyfloat"u8, key);
         context.Reply.Bulk(text);
         DeterministicPropagation.SetKeepingExpiry(context, key, text);

@@ -19,7 +19,7 @@ internal static class LcsCommand
             return;
         }
 
-        if (!TryParseOptions(context, out Options options))
+        if (!TryParseOptions(context, out LcsRequestOptions options))
         {
             return;
         }
@@ -49,7 +49,7 @@ internal static class LcsCommand
         }
     }
 
-    private static bool TryParseOptions(CommandContext context, out Options options)
+    private static bool TryParseOptions(CommandContext context, out LcsRequestOptions options)
     {
         options = default;
         Arguments arguments = context.Args;
@@ -115,7 +115,7 @@ internal static class LcsCommand
         reply.Integer(length);
     }
 
-    private struct Options
+    private struct LcsRequestOptions
     {
         public bool Runs;
         public bool LengthOnly;

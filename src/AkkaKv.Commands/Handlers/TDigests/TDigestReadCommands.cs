@@ -15,7 +15,7 @@ internal static class TDigestReadCommands
     /// <summary>Parses one numeric argument of a TDIGEST query. On failure, writes the error and returns false.</summary>
     private delegate bool ArgumentReader(CommandContext context, ReadOnlySpan<byte> text, out double argument);
 
-    private delegate void Answer(ReplyWriter reply, TDigestView digest, double argument);
+    private delegate void TDigestQueryFunction(ReplyWriter reply, TDigestView digest, double argument);
 
     /// <summary>TDIGEST.MIN key.</summary>
     public static void Min(CommandContext context)
@@ -99,7 +99,7 @@ internal static class TDigestReadCommands
     public static bool TryFind(CommandContext context, int index, bool forWrite, out Entry entry) =>
         context.TryFindSketch(index, DataType.TDigest, forWrite, "ERR T-Digest: key does not exist"u8, out entry);
 
-    private static void AnswerEach(CommandContext context, ArgumentReader read, Answer answer)
+    private static void AnswerEach(CommandContext context, ArgumentReader read, TDigestQueryFunction answer)
     {
         if (!TryFind(context, 1, forWrite: false, out Entry entry))
         {

@@ -32,7 +32,7 @@ internal static class AddCommand
         if (!context.TryReadVector(ref index, out Span<float> vector)
             || !context.Require(reduced <= vector.Length, VectorArguments.InvalidVector)
             || !context.RequireArity(index < context.Args.Count)
-            || !TryReadOptions(context, index + 1, out Options options)
+            || !TryReadOptions(context, index + 1, out VectorAddOptions options)
             || !context.TryWrite(context.Args[1], DataType.VectorSet, out Entry entry))
         {
             return;
@@ -47,7 +47,7 @@ internal static class AddCommand
         }
     }
 
-    private static bool TryReadOptions(CommandContext context, int first, out Options options)
+    private static bool TryReadOptions(CommandContext context, int first, out VectorAddOptions options)
     {
         (Quantization quantization, long m, long ef, int attributesAt) = (Quantization.Q8, VectorSetShape.MDefault, EfDefault, 0);
         bool isValid = true;
@@ -76,7 +76,7 @@ internal static class AddCommand
             }
         }
 
-        options = new Options(quantization, (int)m, (int)ef, attributesAt);
+        options = new VectorAddOptions(quantization, (int)m, (int)ef, attributesAt);
         return isValid;
     }
 
@@ -136,7 +136,7 @@ internal static class AddCommand
         return context.Require(context.IsReplicated, VectorArguments.InvalidVector);
     }
 
-    private static void Add(CommandContext context, Entry entry, VectorSetShape shape, ReadOnlySpan<byte> name, ReadOnlySpan<float> vector, Options options)
+    private static void Add(CommandContext context, Entry entry, VectorSetShape shape, ReadOnlySpan<byte> name, ReadOnlySpan<float> vector, VectorAddOptions options)
     {
         ReadOnlySpan<byte> key = context.Args[1];
         ReadOnlySpan<byte> attributes = options.AttributesAt == 0 ? default : context.Args[options.AttributesAt];
@@ -157,5 +157,5 @@ internal static class AddCommand
     }
 
     /// <summary>The options after the element. <paramref name="AttributesAt"/> is the argument index after SETATTR, or 0.</summary>
-    private readonly record struct Options(Quantization Quantization, int M, int Ef, int AttributesAt);
+    private readonly record struct VectorAddOptions(Quantization Quantization, int M, int Ef, int AttributesAt);
 }

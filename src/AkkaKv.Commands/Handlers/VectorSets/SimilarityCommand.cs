@@ -48,7 +48,7 @@ internal static class SimilarityCommand
         // invalidates.
         if (!TryAnswerAtOnce(context, set, query, limits, options, mustBeShort: context.MayWait && context.Session.Tracking is null))
         {
-            LongSimilaritySearch.Start(context, set, query, limits, options);
+            IncrementalSimilaritySearch.Start(context, set, query, limits, options);
         }
     }
 
@@ -184,17 +184,17 @@ internal static class SimilarityCommand
 
     private static bool TryCompile(CommandContext context, ReadOnlySpan<byte> filter)
     {
-        FilterProblem problem = VectorWorkspace.OfThread.Filter.Compile(filter, out int errorAt);
-        if (problem == FilterProblem.None)
+        FilterCompileError problem = VectorWorkspace.OfThread.Filter.Compile(filter, out int errorAt);
+        if (problem == FilterCompileError.None)
         {
             return true;
         }
 
         context.Reply.Error(problem switch
         {
-            FilterProblem.TooLong => $"ERR FILTER expression is longer than {FilterProgram.LengthMax} bytes",
-            FilterProblem.TooManyTokens => $"ERR FILTER expression has more than {FilterProgram.TokensMax} operands, operators and parentheses",
-            FilterProblem.TooDeep => $"ERR FILTER expression is nested more than {FilterProgram.DepthMax} levels deep",
+            FilterCompileError.TooLong => $"ERR FILTER expression is longer than {FilterProgram.LengthMax} bytes",
+            FilterCompileError.TooManyTokens => $"ERR FILTER expression has more than {FilterProgram.TokensMax} operands, operators and parentheses",
+            FilterCompileError.TooDeep => $"ERR FILTER expression is nested more than {FilterProgram.DepthMax} levels deep",
             _ => $"ERR syntax error in FILTER expression near: {Encoding.Latin1.GetString(filter[errorAt..])}",
         });
         return false;

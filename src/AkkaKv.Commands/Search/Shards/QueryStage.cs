@@ -25,7 +25,7 @@ internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemor
     public static QueryStage? Read(CommandContext context)
     {
         Arguments args = context.Args;
-        if (!RouterRequests.IsFromRouter(context) || !System.Text.Ascii.Equals(args[2], ShardQueryProtocol.Marker))
+        if (!RoutedSearchRequests.IsFromRouter(context) || !System.Text.Ascii.Equals(args[2], ShardQueryProtocol.Marker))
         {
             return null;
         }

@@ -67,7 +67,7 @@ internal static class ShardQueries
     {
         if (!cluster.OwnsAll)
         {
-            throw new SearchException(RouterRequests.Refusal(context));
+            throw new SearchException(RoutedSearchRequests.Refusal(context));
         }
 
         SearchedSlots slots = FindSlots(context, cluster);

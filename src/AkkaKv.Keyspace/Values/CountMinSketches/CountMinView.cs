@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Keyspace.Values.CountMinSketches;
 
 /// <summary>The start of a count-min sketch in memory. The counters follow it, row by row.</summary>
-internal record struct CountMinHead(int Width, int Depth, long Total)
+internal record struct CountMinHeader(int Width, int Depth, long Total)
 {
     public const int Size = 16;
 }
@@ -31,15 +31,15 @@ public readonly ref struct CountMinView
     /// <summary>The sum of all increments of the count-min sketch. It wraps around, as in Redis.</summary>
     public long Total => Head.Total;
 
-    internal ref CountMinHead Head => ref MemoryMarshal.AsRef<CountMinHead>(_bytes);
+    internal ref CountMinHeader Head => ref MemoryMarshal.AsRef<CountMinHeader>(_bytes);
 
-    internal Span<uint> Counters => MemoryMarshal.Cast<byte, uint>(_bytes[CountMinHead.Size..]);
+    internal Span<uint> Counters => MemoryMarshal.Cast<byte, uint>(_bytes[CountMinHeader.Size..]);
 
     /// <summary>Whether a sketch of these dimensions is within the limits.</summary>
     public static bool Allows(long width, long depth) => width >= 1 && depth is >= 1 and <= DepthMax && width <= CountersMax / depth;
 
     /// <summary>The size in bytes of a count-min sketch with these dimensions, which must be within the limits.</summary>
-    public static int SizeOf(int width, int depth) => CountMinHead.Size + (width * depth * sizeof(uint));
+    public static int SizeOf(int width, int depth) => CountMinHeader.Size + (width * depth * sizeof(uint));
 
     /// <summary>The estimated count of an item, which is never too low unless it is <see cref="uint.MaxValue"/>.</summary>
     public uint Estimate(ReadOnlySpan<byte> item)

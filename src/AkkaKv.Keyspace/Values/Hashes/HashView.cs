@@ -202,8 +202,8 @@ public readonly unsafe ref struct HashView
     {
         if (!IsPacked)
         {
-            var walker = new Walker<TState> { State = ref state, Visit = visit, NowMs = _nowMs };
-            return TableIteration.Scan(Fields.Table, cursor, ref walker, static (ref Walker<TState> it, Entry entry) => it.See(entry));
+            var walker = new HashScanState<TState> { State = ref state, Visit = visit, NowMs = _nowMs };
+            return TableIteration.Scan(Fields.Table, cursor, ref walker, static (ref HashScanState<TState> it, Entry entry) => it.See(entry));
         }
 
         foreach (var field in this)
@@ -241,7 +241,7 @@ public readonly unsafe ref struct HashView
         return fields.Current;
     }
 
-    private ref struct Walker<TState>
+    private ref struct HashScanState<TState>
     {
         public ref TState State;
         public HashFieldVisitor<TState> Visit;

@@ -24,7 +24,7 @@ public static unsafe class JsonAccess
         }
 
         var root = new JsonRoot { TextSize = value.TextSize };
-        var blocks = new JsonBlocks(database.Contents.Heap, &root);
+        var blocks = new JsonBlockAllocator(database.Contents.Heap, &root);
         blocks.Store(root.Cell, value);
         try
         {

@@ -142,7 +142,7 @@ internal sealed unsafe class JsonBuilder
     private void MergeRepeatedNames(int start, int members)
     {
         var slots = (int)BitOperations.RoundUpToPowerOf2((uint)(members + (members / 2)));
-        var names = new Span<NameSlot>(_names.Reserve(checked(slots * sizeof(NameSlot))), slots);
+        var names = new Span<MemberNameSlot>(_names.Reserve(checked(slots * sizeof(MemberNameSlot))), slots);
         names.Clear();
         var end = Length;
         var distinct = 0;
@@ -150,7 +150,7 @@ internal sealed unsafe class JsonBuilder
         {
             ref var slot = ref SlotOf(names, name);
             distinct += slot.FirstName == 0 ? 1 : 0;
-            slot = new NameSlot(slot.FirstName == 0 ? name : slot.FirstName, Behind(name));
+            slot = new MemberNameSlot(slot.FirstName == 0 ? name : slot.FirstName, Behind(name));
         }
 
         if (distinct == members)
@@ -176,7 +176,7 @@ internal sealed unsafe class JsonBuilder
         _bytes.Length -= end - start;
     }
 
-    private ref NameSlot SlotOf(Span<NameSlot> names, int name)
+    private ref MemberNameSlot SlotOf(Span<MemberNameSlot> names, int name)
     {
         var text = JsonTag.TextOf(_bytes.Start + name);
         var mask = names.Length - 1;
@@ -192,5 +192,5 @@ internal sealed unsafe class JsonBuilder
     private int Behind(int value) => value + JsonTag.SizeOf(_bytes.Start + value);
 
     /// <summary>A hash slot for detecting duplicate member names: the offsets of a name's first occurrence and of its last value; 0 in an empty slot.</summary>
-    private readonly record struct NameSlot(int FirstName, int LastValue);
+    private readonly record struct MemberNameSlot(int FirstName, int LastValue);
 }

@@ -19,7 +19,7 @@ internal static class JsonCborReader
     private const byte Float32 = 0xFA;
     private const byte Float64 = 0xFB;
 
-    private enum MajorType
+    private enum CborMajorType
     {
         Unsigned,
         Negative,
@@ -31,7 +31,7 @@ internal static class JsonCborReader
         Simple,
     }
 
-    private enum ElementType : ulong
+    private enum CborTypedArrayTag : ulong
     {
         UInt8 = 64,
         UInt16 = 69,
@@ -70,33 +70,33 @@ internal static class JsonCborReader
         var type = TypeOf(first);
         switch (type)
         {
-            case MajorType.Array or MajorType.Map or MajorType.Tag when depth == JsonLimits.DepthMax:
+            case CborMajorType.Array or CborMajorType.Map or CborMajorType.Tag when depth == JsonLimits.DepthMax:
                 throw new InvalidDataException(JsonLimits.TooDeep);
-            case MajorType.Array or MajorType.Map:
-                ReadContainer(ref cbor, builder, type == MajorType.Map, number, depth + 1);
+            case CborMajorType.Array or CborMajorType.Map:
+                ReadContainer(ref cbor, builder, type == CborMajorType.Map, number, depth + 1);
                 break;
-            case MajorType.Tag:
-                ReadTypedArray((ElementType)number, ReadString(ref cbor, MajorType.Bytes), builder);
+            case CborMajorType.Tag:
+                ReadTypedArray((CborTypedArrayTag)number, ReadString(ref cbor, CborMajorType.Bytes), builder);
                 break;
-            case MajorType.Text:
+            case CborMajorType.Text:
                 WriteString(Take(ref cbor, number), builder);
                 break;
-            case MajorType.Unsigned:
+            case CborMajorType.Unsigned:
                 builder.Integer(number);
                 break;
-            case MajorType.Negative when number <= long.MaxValue:
+            case CborMajorType.Negative when number <= long.MaxValue:
                 builder.Integer(-1 - (long)number);
                 break;
-            case MajorType.Simple when first is False or True:
+            case CborMajorType.Simple when first is False or True:
                 builder.Boolean(first == True);
                 break;
-            case MajorType.Simple when first == Null:
+            case CborMajorType.Simple when first == Null:
                 builder.Null();
                 break;
-            case MajorType.Simple when first == Float16:
+            case CborMajorType.Simple when first == Float16:
                 WriteFloat((double)BitConverter.UInt16BitsToHalf((ushort)number), builder);
                 break;
-            case MajorType.Simple when first is Float32 or Float64:
+            case CborMajorType.Simple when first is Float32 or Float64:
                 WriteFloat(first == Float32 ? BitConverter.UInt32BitsToSingle((uint)number) : BitConverter.UInt64BitsToDouble(number), builder);
                 break;
             default:
@@ -111,7 +111,7 @@ internal static class JsonCborReader
         {
             if (isObject)
             {
-                WriteString(ReadString(ref cbor, MajorType.Text), builder);
+                WriteString(ReadString(ref cbor, CborMajorType.Text), builder);
             }
 
             ReadValue(ref cbor, builder, depth);
@@ -127,7 +127,7 @@ internal static class JsonCborReader
         }
     }
 
-    private static MajorType TypeOf(byte first) => (MajorType)(first >> 5);
+    private static CborMajorType TypeOf(byte first) => (CborMajorType)(first >> 5);
 
     /// <summary>Returns a CBOR item's first byte, and the number that is the item's value, length or tag.</summary>
     private static byte ReadHead(ref ReadOnlySpan<byte> cbor, out ulong number)
@@ -148,7 +148,7 @@ internal static class JsonCborReader
         return first;
     }
 
-    private static ReadOnlySpan<byte> ReadString(scoped ref ReadOnlySpan<byte> cbor, MajorType type) =>
+    private static ReadOnlySpan<byte> ReadString(scoped ref ReadOnlySpan<byte> cbor, CborMajorType type) =>
         TypeOf(ReadHead(ref cbor, out var length)) == type
             ? Take(ref cbor, length)
             : throw new InvalidDataException($"a CBOR item of the type {type} is missing");
@@ -163,14 +163,14 @@ internal static class JsonCborReader
     private static void WriteString(ReadOnlySpan<byte> text, JsonBuilder builder) =>
         builder.String(Utf8.IsValid(text) ? text : throw new InvalidDataException("a string is not UTF-8"));
 
-    private static void ReadTypedArray(ElementType type, ReadOnlySpan<byte> bytes, JsonBuilder builder)
+    private static void ReadTypedArray(CborTypedArrayTag type, ReadOnlySpan<byte> bytes, JsonBuilder builder)
     {
         var size = type switch
         {
-            ElementType.UInt8 or ElementType.Int8 => 1,
-            ElementType.UInt16 or ElementType.Int16 or ElementType.Float16 or ElementType.BFloat16 => 2,
-            ElementType.UInt32 or ElementType.Int32 or ElementType.Float32 => 4,
-            ElementType.UInt64 or ElementType.Int64 or ElementType.Float64 => 8,
+            CborTypedArrayTag.UInt8 or CborTypedArrayTag.Int8 => 1,
+            CborTypedArrayTag.UInt16 or CborTypedArrayTag.Int16 or CborTypedArrayTag.Float16 or CborTypedArrayTag.BFloat16 => 2,
+            CborTypedArrayTag.UInt32 or CborTypedArrayTag.Int32 or CborTypedArrayTag.Float32 => 4,
+            CborTypedArrayTag.UInt64 or CborTypedArrayTag.Int64 or CborTypedArrayTag.Float64 => 8,
             _ => throw new InvalidDataException($"the CBOR tag {(ulong)type} is unknown"),
         };
         if (bytes.Length % size != 0)
@@ -182,11 +182,11 @@ internal static class JsonCborReader
         for (; !bytes.IsEmpty; bytes = bytes[size..])
         {
             ThrowIfTooLarge(builder);
-            if (type is ElementType.Float16 or ElementType.BFloat16 or ElementType.Float32 or ElementType.Float64)
+            if (type is CborTypedArrayTag.Float16 or CborTypedArrayTag.BFloat16 or CborTypedArrayTag.Float32 or CborTypedArrayTag.Float64)
             {
                 WriteFloat(FloatAt(type, bytes), builder);
             }
-            else if (type == ElementType.UInt64)
+            else if (type == CborTypedArrayTag.UInt64)
             {
                 builder.Integer(BinaryPrimitives.ReadUInt64LittleEndian(bytes));
             }
@@ -199,22 +199,22 @@ internal static class JsonCborReader
         builder.EndArray(start);
     }
 
-    private static double FloatAt(ElementType type, ReadOnlySpan<byte> bytes) => type switch
+    private static double FloatAt(CborTypedArrayTag type, ReadOnlySpan<byte> bytes) => type switch
     {
-        ElementType.Float16 => (double)BinaryPrimitives.ReadHalfLittleEndian(bytes),
-        ElementType.BFloat16 => BitConverter.UInt32BitsToSingle((uint)BinaryPrimitives.ReadUInt16LittleEndian(bytes) << 16),
-        ElementType.Float32 => BinaryPrimitives.ReadSingleLittleEndian(bytes),
+        CborTypedArrayTag.Float16 => (double)BinaryPrimitives.ReadHalfLittleEndian(bytes),
+        CborTypedArrayTag.BFloat16 => BitConverter.UInt32BitsToSingle((uint)BinaryPrimitives.ReadUInt16LittleEndian(bytes) << 16),
+        CborTypedArrayTag.Float32 => BinaryPrimitives.ReadSingleLittleEndian(bytes),
         _ => BinaryPrimitives.ReadDoubleLittleEndian(bytes),
     };
 
-    private static long IntegerAt(ElementType type, ReadOnlySpan<byte> bytes) => type switch
+    private static long IntegerAt(CborTypedArrayTag type, ReadOnlySpan<byte> bytes) => type switch
     {
-        ElementType.UInt8 => bytes[0],
-        ElementType.Int8 => (sbyte)bytes[0],
-        ElementType.UInt16 => BinaryPrimitives.ReadUInt16LittleEndian(bytes),
-        ElementType.Int16 => BinaryPrimitives.ReadInt16LittleEndian(bytes),
-        ElementType.UInt32 => BinaryPrimitives.ReadUInt32LittleEndian(bytes),
-        ElementType.Int32 => BinaryPrimitives.ReadInt32LittleEndian(bytes),
+        CborTypedArrayTag.UInt8 => bytes[0],
+        CborTypedArrayTag.Int8 => (sbyte)bytes[0],
+        CborTypedArrayTag.UInt16 => BinaryPrimitives.ReadUInt16LittleEndian(bytes),
+        CborTypedArrayTag.Int16 => BinaryPrimitives.ReadInt16LittleEndian(bytes),
+        CborTypedArrayTag.UInt32 => BinaryPrimitives.ReadUInt32LittleEndian(bytes),
+        CborTypedArrayTag.Int32 => BinaryPrimitives.ReadInt32LittleEndian(bytes),
         _ => BinaryPrimitives.ReadInt64LittleEndian(bytes),
     };
 

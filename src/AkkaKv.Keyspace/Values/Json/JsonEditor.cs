@@ -21,7 +21,7 @@ public readonly unsafe struct JsonEditor
 
     private bool IsStructured => _location.Block.IsStructured;
 
-    private JsonBlocks Blocks => new(_location.Heap, JsonRoot.Of(_location.Block));
+    private JsonBlockAllocator Blocks => new(_location.Heap, JsonRoot.Of(_location.Block));
 
     /// <summary>Whether the document's <see cref="JsonValue.TextSize"/> may grow by this amount. It walks the document only when close to the limit.</summary>
     public bool HasRoomFor(long textSize)
@@ -31,12 +31,12 @@ public readonly unsafe struct JsonEditor
             return JsonRoot.Of(_location.Block)->TextSize + textSize <= JsonLimits.TextSizeMax;
         }
 
-        const long PackedTextSizeMax = JsonTag.PackedMax * JsonMeasures.FloatTextSize;
+        const long PackedTextSizeMax = JsonTag.PackedMax * JsonValueMetrics.FloatTextSize;
         return PackedTextSizeMax + textSize <= JsonLimits.TextSizeMax || Root.TextSize + textSize <= JsonLimits.TextSizeMax;
     }
 
     /// <summary>Gets the JSON value at a location in the document.</summary>
-    public JsonValue At(ReadOnlySpan<int> location) => new(JsonTarget.Find(_location.Block, location).Value);
+    public JsonValue At(ReadOnlySpan<int> location) => new(JsonEditTarget.Find(_location.Block, location).Value);
 
     /// <summary>Replaces the JSON value at a location. An empty location replaces the whole document.</summary>
     public void Replace(ReadOnlySpan<int> location, JsonValue value)
@@ -49,7 +49,7 @@ public readonly unsafe struct JsonEditor
         }
 
         var packed = value.Packed;
-        var target = JsonTarget.Find(_location.Block, location);
+        var target = JsonEditTarget.Find(_location.Block, location);
         while (!target.Steps.IsEmpty && !Fits(target, packed.Length - JsonTag.SizeOf(target.Value)))
         {
             target = Unpack(target, location);
@@ -94,7 +94,7 @@ public readonly unsafe struct JsonEditor
 
         if (IsStructured)
         {
-            CountText(JsonMeasures.TextSizeOfName(name) + value.TextSize + 1);
+            CountText(JsonValueMetrics.TextSizeOfName(name) + value.TextSize + 1);
         }
     }
 
@@ -115,7 +115,7 @@ public readonly unsafe struct JsonEditor
         }
         else
         {
-            var room = new Span<byte>(Splice(target, (int)(JsonTarget.StartOf(target.Value, index) - target.Value), 0, (int)size), (int)size);
+            var room = new Span<byte>(Splice(target, (int)(JsonEditTarget.StartOf(target.Value, index) - target.Value), 0, (int)size), (int)size);
             foreach (var value in values)
             {
                 value.Packed.CopyTo(room);
@@ -148,7 +148,7 @@ public readonly unsafe struct JsonEditor
     public void RemoveChildren(ReadOnlySpan<int> location, ReadOnlySpan<int> positions)
     {
         _location.BeginChange();
-        var target = JsonTarget.Find(_location.Block, location);
+        var target = JsonEditTarget.Find(_location.Block, location);
         if (JsonTag.IsTable(target.Value))
         {
             CountText(-JsonTableEdits.Remove(Blocks, target.Cell, positions));
@@ -163,7 +163,7 @@ public readonly unsafe struct JsonEditor
                 first--;
             }
 
-            RemovePacked(JsonTarget.Find(_location.Block, location), positions[first], end - first);
+            RemovePacked(JsonEditTarget.Find(_location.Block, location), positions[first], end - first);
             end = first;
         }
     }
@@ -172,7 +172,7 @@ public readonly unsafe struct JsonEditor
     public void AppendText(ReadOnlySpan<int> location, ReadOnlySpan<byte> text)
     {
         _location.BeginChange();
-        var target = JsonTarget.Find(_location.Block, location);
+        var target = JsonEditTarget.Find(_location.Block, location);
         ThrowIfNot(target, JsonKind.String);
         var oldLength = JsonTag.TextOf(target.Value).Length;
         var oldHeadSize = JsonTag.HeadSizeOf(target.Value);
@@ -196,9 +196,9 @@ public readonly unsafe struct JsonEditor
         CountText(JsonEscapes.EscapedLength(text));
     }
 
-    private static bool Fits(in JsonTarget target, long growth) => JsonTag.SizeOf(target.Outer) + growth <= JsonTag.PackedMax;
+    private static bool Fits(in JsonEditTarget target, long growth) => JsonTag.SizeOf(target.Outer) + growth <= JsonTag.PackedMax;
 
-    private static void ThrowIfNot(in JsonTarget target, JsonKind kind)
+    private static void ThrowIfNot(in JsonEditTarget target, JsonKind kind)
     {
         if (new JsonValue(target.Value).Kind != kind)
         {
@@ -207,9 +207,9 @@ public readonly unsafe struct JsonEditor
     }
 
     /// <summary>Finds a container, and makes sure that it is a table or has room for this many more bytes.</summary>
-    private JsonTarget FindContainer(ReadOnlySpan<int> location, JsonKind kind, long growth)
+    private JsonEditTarget FindContainer(ReadOnlySpan<int> location, JsonKind kind, long growth)
     {
-        var target = JsonTarget.Find(_location.Block, location);
+        var target = JsonEditTarget.Find(_location.Block, location);
         ThrowIfNot(target, kind);
         while (!JsonTag.IsTable(target.Value) && !Fits(target, growth))
         {
@@ -220,7 +220,7 @@ public readonly unsafe struct JsonEditor
     }
 
     /// <summary>Makes room around an edit's target: gives the enclosing packed JSON value its own cell, or converts it to a table if it already has one. Returns the updated target.</summary>
-    private JsonTarget Unpack(scoped in JsonTarget target, ReadOnlySpan<int> location)
+    private JsonEditTarget Unpack(scoped in JsonEditTarget target, ReadOnlySpan<int> location)
     {
         if (target.Cell == null)
         {
@@ -233,19 +233,19 @@ public readonly unsafe struct JsonEditor
             Blocks.Replace(target.Cell, successor);
         }
 
-        return JsonTarget.Find(_location.Block, location);
+        return JsonEditTarget.Find(_location.Block, location);
     }
 
-    private void RemovePacked(in JsonTarget target, int start, int count)
+    private void RemovePacked(in JsonEditTarget target, int start, int count)
     {
-        var from = JsonTarget.StartOf(target.Value, start);
-        var size = (int)(JsonTarget.StartOf(target.Value, start + count) - from);
+        var from = JsonEditTarget.StartOf(target.Value, start);
+        var size = (int)(JsonEditTarget.StartOf(target.Value, start + count) - from);
         var textSize = 0L;
         if (IsStructured)
         {
             foreach (var child in new JsonValue(target.Value))
             {
-                textSize += (uint)(child.Position - start) < (uint)count ? JsonMeasures.TextSizeOfChild(child, *target.Value == JsonTag.Object) : 0;
+                textSize += (uint)(child.Position - start) < (uint)count ? JsonValueMetrics.TextSizeOfChild(child, *target.Value == JsonTag.Object) : 0;
             }
         }
 
@@ -257,7 +257,7 @@ public readonly unsafe struct JsonEditor
     /// Exchanges bytes of a packed value for a gap of another size, which it returns. An <paramref name="offset"/> of 0 means the whole value, and any other
     /// its content.
     /// </summary>
-    private byte* Splice(in JsonTarget target, int offset, int removed, int added)
+    private byte* Splice(in JsonEditTarget target, int offset, int removed, int added)
     {
         var growth = added - removed;
         if (growth == 0)
@@ -273,13 +273,13 @@ public readonly unsafe struct JsonEditor
         var value = target.AdjustContainers(outer, growth);
         if (offset > 0 && JsonTag.IsPackedContainer(value))
         {
-            JsonTarget.Grow(value, growth);
+            JsonEditTarget.Grow(value, growth);
         }
 
         return (growth > 0 ? outer : TryShrink(target, size + growth)) + start;
     }
 
-    private byte* Resize(in JsonTarget target, int kept, int size)
+    private byte* Resize(in JsonEditTarget target, int kept, int size)
     {
         if (target.Cell != null)
         {
@@ -290,7 +290,7 @@ public readonly unsafe struct JsonEditor
         return _location.Address;
     }
 
-    private byte* TryShrink(in JsonTarget target, int size)
+    private byte* TryShrink(in JsonEditTarget target, int size)
     {
         try
         {
@@ -328,14 +328,14 @@ public readonly unsafe struct JsonEditor
 
         if (wasStructured)
         {
-            new JsonBlocks(_location.Heap, &old).Free(old.Cell);
+            new JsonBlockAllocator(_location.Heap, &old).Free(old.Cell);
         }
     }
 
     private void SetStructured(JsonValue value)
     {
         var root = new JsonRoot { TextSize = value.TextSize };
-        var blocks = new JsonBlocks(_location.Heap, &root);
+        var blocks = new JsonBlockAllocator(_location.Heap, &root);
         blocks.Store(root.Cell, value);
         try
         {

@@ -57,13 +57,13 @@ internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", Te
     }
 
     public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) =>
-        new JsonBlocks(heap, JsonRoot.Of(entry)).FreeSome(entry.ValueAddress, ref budget);
+        new JsonBlockAllocator(heap, JsonRoot.Of(entry)).FreeSome(entry.ValueAddress, ref budget);
 
     public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
     {
         JsonRoot.Of(copy)->Bytes = 0;
         *copy.ValueAddress = JsonTag.Vacant;
-        new JsonBlocks(heap, JsonRoot.Of(copy)).Copy(copy.ValueAddress, entry.ValueAddress);
+        new JsonBlockAllocator(heap, JsonRoot.Of(copy)).Copy(copy.ValueAddress, entry.ValueAddress);
     }
 
     public long CostOf(EntryBlock entry) => JsonRoot.Of(entry)->Bytes;

@@ -88,7 +88,7 @@ public sealed class JsonParser
     private bool Finish(out JsonValue value, [NotNullWhen(false)] ref string? error)
     {
         // No byte of a packed value stands for more text than a float does, so a short one needs no measuring.
-        var mayBeTooLarge = (long)_builder.Length * JsonMeasures.FloatTextSize > JsonLimits.TextSizeMax;
+        var mayBeTooLarge = (long)_builder.Length * JsonValueMetrics.FloatTextSize > JsonLimits.TextSizeMax;
         value = error is null ? _builder.Finish() : default;
         if (error is null && mayBeTooLarge && value.TextSize > JsonLimits.TextSizeMax)
         {

@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// </summary>
 internal static unsafe class JsonTableEdits
 {
-    public static void Insert(JsonBlocks blocks, byte* cell, int index, ReadOnlySpan<JsonValue> values)
+    public static void Insert(JsonBlockAllocator blocks, byte* cell, int index, ReadOnlySpan<JsonValue> values)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)index, (uint)JsonTable.Of(cell)->Count, nameof(index));
         var table = blocks.MakeRoom(cell, values.Length);
@@ -33,7 +33,7 @@ internal static unsafe class JsonTableEdits
         table->Count = table->Rows += values.Length;
     }
 
-    public static long RemoveRange(JsonBlocks blocks, byte* cell, int start, int count)
+    public static long RemoveRange(JsonBlockAllocator blocks, byte* cell, int start, int count)
     {
         var table = JsonTable.Of(cell);
         ArgumentOutOfRangeException.ThrowIfGreaterThan((long)(uint)start + (uint)count, table->Count, nameof(count));
@@ -57,7 +57,7 @@ internal static unsafe class JsonTableEdits
         return textSize;
     }
 
-    public static long Remove(JsonBlocks blocks, byte* cell, ReadOnlySpan<int> positions)
+    public static long Remove(JsonBlockAllocator blocks, byte* cell, ReadOnlySpan<int> positions)
     {
         var table = JsonTable.Of(cell);
         if (!table->HasNames && positions.Length == 1)
@@ -102,11 +102,11 @@ internal static unsafe class JsonTableEdits
         table->Rows = table->Count;
     }
 
-    private static long Vacate(JsonBlocks blocks, JsonTable* table, int position)
+    private static long Vacate(JsonBlockAllocator blocks, JsonTable* table, int position)
     {
         var row = JsonTable.Row(table, position);
         var value = JsonTable.ValueCell(table, position);
-        var textSize = JsonMeasures.TextSizeOfChild(new JsonChild(position, row, value), table->HasNames);
+        var textSize = JsonValueMetrics.TextSizeOfChild(new JsonChild(position, row, value), table->HasNames);
         blocks.Free(value);
         if (table->HasNames)
         {

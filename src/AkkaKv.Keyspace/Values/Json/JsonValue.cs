@@ -91,13 +91,13 @@ public readonly unsafe struct JsonValue
     }
 
     /// <summary>The JSON value's nesting depth: 0 for a scalar. Computing it visits the whole value.</summary>
-    public int Depth => JsonMeasures.DepthOf(this);
+    public int Depth => JsonValueMetrics.DepthOf(this);
 
     /// <summary>An upper bound for the length of the JSON value's compact text: each float counts as 24 bytes, and each element or member with a comma. Computing it visits the whole value.</summary>
-    public long TextSize => JsonMeasures.TextSizeOf(this);
+    public long TextSize => JsonValueMetrics.TextSizeOf(this);
 
     /// <summary>Bytes of memory that the JSON value takes. Computing it visits the whole value.</summary>
-    public long MemoryUsage => JsonMeasures.MemoryOf(this);
+    public long MemoryUsage => JsonValueMetrics.MemoryOf(this);
 
     /// <summary>The address of the packed JSON value, or of the cell that refers to its table.</summary>
     internal byte* Address => _at;
@@ -177,7 +177,7 @@ public readonly unsafe struct JsonValue
             return new JsonChild(position, table->HasNames ? JsonTable.Row(table, position) : null, JsonTable.ValueCell(table, position));
         }
 
-        var start = JsonTarget.StartOf(_at, position);
+        var start = JsonEditTarget.StartOf(_at, position);
         return *_at == JsonTag.Object ? new JsonChild(position, start, start + JsonTag.SizeOf(start)) : new JsonChild(position, null, start);
     }
 
@@ -187,5 +187,5 @@ public readonly unsafe struct JsonValue
     /// <summary>Whether two values have the same content, whatever the order of their members.</summary>
     /// <param name="other">The JSON value to compare with. Pass a parsed value here, because its objects have no index and are only enumerated.</param>
     /// <param name="numbersByValue">Whether <c>1</c> equals <c>1.0</c>.</param>
-    public bool DeepEquals(JsonValue other, bool numbersByValue = false) => JsonMeasures.AreEqual(this, other, numbersByValue);
+    public bool DeepEquals(JsonValue other, bool numbersByValue = false) => JsonValueMetrics.AreEqual(this, other, numbersByValue);
 }

@@ -29,7 +29,7 @@ public readonly unsafe ref struct ListEditor
 
     private ListNodeLimit Limit => new(_location.Limits.ListMaxListpackSize);
 
-    private ListChain Chain => new(Root, _location.Heap, Limit);
+    private ListNodeChain Chain => new(Root, _location.Heap, Limit);
 
     /// <summary>Adds an element at the front of the list.</summary>
     public void PushFirst(ReadOnlySpan<byte> bytes)
@@ -44,7 +44,7 @@ public readonly unsafe ref struct ListEditor
 
         var root = Root;
         var limit = Limit;
-        new ListChain(root, _location.Heap, limit).PushFirst(element);
+        new ListNodeChain(root, _location.Heap, limit).PushFirst(element);
         root->NoteGrowth(limit);
     }
 
@@ -61,7 +61,7 @@ public readonly unsafe ref struct ListEditor
 
         var root = Root;
         var limit = Limit;
-        new ListChain(root, _location.Heap, limit).PushLast(element);
+        new ListNodeChain(root, _location.Heap, limit).PushLast(element);
         root->NoteGrowth(limit);
     }
 
@@ -77,7 +77,7 @@ public readonly unsafe ref struct ListEditor
 
         var root = Root;
         var limit = Limit;
-        new ListChain(root, _location.Heap, limit).RemoveFirst(count);
+        new ListNodeChain(root, _location.Heap, limit).RemoveFirst(count);
         root->NoteShrinking(limit);
     }
 
@@ -98,7 +98,7 @@ public readonly unsafe ref struct ListEditor
 
         var root = Root;
         var limit = Limit;
-        new ListChain(root, _location.Heap, limit).RemoveLast(count);
+        new ListNodeChain(root, _location.Heap, limit).RemoveLast(count);
         root->NoteShrinking(limit);
     }
 
@@ -230,7 +230,7 @@ public readonly unsafe ref struct ListEditor
         var pack = Packed.Pack;
         var count = Listpack.Count(pack);
         var entries = pack[Listpack.HeadSize..^1];
-        var chain = new ListChain(&root, _location.Heap, Limit);
+        var chain = new ListNodeChain(&root, _location.Heap, Limit);
         if (count > 0)
         {
             chain.AddLast(entries, count, roomBefore, roomBehind);

@@ -15,11 +15,11 @@ internal readonly unsafe struct ListNode
     /// <summary>The size of a list node's header, in bytes.</summary>
     public const int HeadSize = 32;
 
-    private readonly Head* _head;
+    private readonly ListNodeHeader* _head;
 
     private ListNode(byte* block)
     {
-        _head = (Head*)block;
+        _head = (ListNodeHeader*)block;
     }
 
     /// <summary>Whether this handle refers to no list node.</summary>
@@ -81,7 +81,7 @@ internal readonly unsafe struct ListNode
     {
         var block = heap.Allocate((long)length + HeadSize, out var sizeClass);
         var node = new ListNode(block);
-        *node._head = new Head { SizeClass = sizeClass, Start = HeadSize, End = HeadSize, SnapshotMarks = heap.EntryMarks };
+        *node._head = new ListNodeHeader { SizeClass = sizeClass, Start = HeadSize, End = HeadSize, SnapshotMarks = heap.EntryMarks };
         return node;
     }
 
@@ -302,7 +302,7 @@ internal readonly unsafe struct ListNode
     }
 
     [StructLayout(LayoutKind.Sequential)]
-    private struct Head
+    private struct ListNodeHeader
     {
         public byte* Previous;
         public byte* Next;

@@ -60,7 +60,7 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
         }
     }
 
-    public ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new ListWalk(contents, entry, bit, heap);
+    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new ListSnapshotIterator(contents, entry, bit, heap);
 
     public byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.ListQuicklist2;
 
@@ -76,10 +76,10 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
         }
     }
 
-    public IPartRewriter BeginRewrite(in SnapshotPart start, ICommandOutput output)
+    public IIncrementalCommandRewriter BeginRewrite(in SnapshotPart start, ICommandOutput output)
     {
         output.BeginBatches("RPUSH"u8);
-        return new Rewriter();
+        return new ListCommandRewriter();
     }
 
     public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key)
@@ -146,7 +146,7 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
         output.Listpack(entries, count);
     }
 
-    private sealed class Rewriter : IPartRewriter
+    private sealed class ListCommandRewriter : IIncrementalCommandRewriter
     {
         private readonly ListpackBuffer _buffer = new();
 

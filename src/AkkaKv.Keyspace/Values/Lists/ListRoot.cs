@@ -23,7 +23,7 @@ internal unsafe struct ListRoot
     /// <summary>Bytes of the heap that the list's nodes take.</summary>
     public long Bytes;
 
-    /// <summary>The link number in <see cref="Snapshots.ValueWalks"/> while snapshots walk the list; otherwise 0.</summary>
+    /// <summary>The link number in <see cref="Snapshots.LargeValueSnapshotRegistry"/> while snapshots walk the list; otherwise 0.</summary>
     public uint SnapshotLink;
 
     /// <summary>Whether Redis 8 would call the list a quicklist: it has outgrown one listpack, and has not shrunk to half of one since.</summary>

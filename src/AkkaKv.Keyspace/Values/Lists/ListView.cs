@@ -31,7 +31,7 @@ public readonly unsafe ref struct ListView
     }
 
     /// <summary>The pieces that the list is stored in, for writing it out. A listpack is one piece.</summary>
-    public ListPieces Pieces => IsPacked ? new ListPieces(Pack) : new ListPieces(Root->First);
+    public ListpackRunEnumerator Pieces => IsPacked ? new ListpackRunEnumerator(Pack) : new ListpackRunEnumerator(Root->First);
 
     private ListRoot* Root => (ListRoot*)_block.ValueAddress;
 

@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.Lists;
 /// <param name="plainLength">Elements of at least this many bytes become plain nodes; see <see cref="EncodingLimits.ListPlainLength"/>.</param>
 public ref struct QuicklistNodes(ListView list, long plainLength)
 {
-    private ListPieces _pieces = list.Pieces;
+    private ListpackRunEnumerator _pieces = list.Pieces;
     private ReadOnlySpan<byte> _rest;
     private int _restCount;
 

@@ -4,7 +4,7 @@ using System.Diagnostics;
 namespace AkkaKv.Keyspace.Values.Packed;
 
 /// <summary>
-/// A sorted row of different integers in Redis's own byte format: the header (<see cref="IntsetHead"/>), then the integers, little-endian, all of one width.
+/// A sorted row of different integers in Redis's own byte format: the header (<see cref="IntsetHeader"/>), then the integers, little-endian, all of one width.
 /// The width is the smallest that the integers ever needed: it grows with the first integer that does not fit, and never shrinks.
 /// </summary>
 /// <remarks>
@@ -14,16 +14,16 @@ namespace AkkaKv.Keyspace.Values.Packed;
 internal static class Intset
 {
     /// <summary>The size of an empty intset, in bytes.</summary>
-    public const int EmptySize = IntsetHead.Size;
+    public const int EmptySize = IntsetHeader.Size;
 
     /// <summary>Writes an empty intset at the start of the buffer.</summary>
-    public static void Initialize(Span<byte> buffer) => IntsetHead.Write(buffer, sizeof(short), 0);
+    public static void Initialize(Span<byte> buffer) => IntsetHeader.Write(buffer, sizeof(short), 0);
 
     /// <summary>The number of integers in the intset.</summary>
-    public static int Count(ReadOnlySpan<byte> set) => IntsetHead.Count(set);
+    public static int Count(ReadOnlySpan<byte> set) => IntsetHeader.Count(set);
 
     /// <summary>The length of the set in bytes.</summary>
-    public static int TotalBytes(ReadOnlySpan<byte> set) => Size(IntsetHead.Width(set), IntsetHead.Count(set));
+    public static int TotalBytes(ReadOnlySpan<byte> set) => Size(IntsetHeader.Width(set), IntsetHeader.Count(set));
 
     /// <summary>The length of a set of <paramref name="count"/> integers that take <paramref name="width"/> bytes each.</summary>
     public static int Size(int width, int count) => EmptySize + (width * count);
@@ -36,7 +36,7 @@ internal static class Intset
     public static long Get(ReadOnlySpan<byte> set, int index)
     {
         Debug.Assert((uint)index < (uint)Count(set));
-        return Read(set, IntsetHead.Width(set), index);
+        return Read(set, IntsetHeader.Width(set), index);
     }
 
     /// <summary>An integer at random, each equally likely; the set must not be empty.</summary>
@@ -47,8 +47,8 @@ internal static class Intset
     /// <summary>The rank of an integer; if it is not in the set, the complement (~) of the rank that it would have.</summary>
     public static int Find(ReadOnlySpan<byte> set, long value)
     {
-        var width = IntsetHead.Width(set);
-        var count = IntsetHead.Count(set);
+        var width = IntsetHeader.Width(set);
+        var count = IntsetHeader.Count(set);
         if (WidthOf(value) > width)
         {
             return value < 0 ? ~0 : ~count;
@@ -82,7 +82,7 @@ internal static class Intset
 
     /// <summary>The set's length in bytes after adding a new integer, which is the room that <see cref="Insert"/> needs.</summary>
     public static int SizeWith(ReadOnlySpan<byte> set, long value) =>
-        Size(Math.Max(IntsetHead.Width(set), WidthOf(value)), IntsetHead.Count(set) + 1);
+        Size(Math.Max(IntsetHeader.Width(set), WidthOf(value)), IntsetHeader.Count(set) + 1);
 
     /// <summary>Adds an integer that is not in the set.</summary>
     /// <param name="buffer">The intset followed by spare room, <see cref="SizeWith"/> bytes in all.</param>
@@ -91,8 +91,8 @@ internal static class Intset
     public static int Insert(Span<byte> buffer, int index, long value)
     {
         Debug.Assert(Find(buffer, value) == ~index);
-        var width = IntsetHead.Width(buffer);
-        var count = IntsetHead.Count(buffer);
+        var width = IntsetHeader.Width(buffer);
+        var count = IntsetHeader.Count(buffer);
         var needed = WidthOf(value);
         if (needed > width)
         {
@@ -106,19 +106,19 @@ internal static class Intset
         }
 
         Write(buffer, width, index, value);
-        IntsetHead.Write(buffer, width, count + 1);
+        IntsetHeader.Write(buffer, width, count + 1);
         return Size(width, count + 1);
     }
 
     /// <summary>Removes the integer at an index of the intset.</summary>
     public static int Remove(Span<byte> buffer, int index)
     {
-        var width = IntsetHead.Width(buffer);
-        var count = IntsetHead.Count(buffer);
+        var width = IntsetHeader.Width(buffer);
+        var count = IntsetHeader.Count(buffer);
         Debug.Assert((uint)index < (uint)count);
         var position = Size(width, index);
         buffer[(position + width)..Size(width, count)].CopyTo(buffer[position..]);
-        IntsetHead.Write(buffer, width, count - 1);
+        IntsetHeader.Write(buffer, width, count - 1);
         return Size(width, count - 1);
     }
 

@@ -111,9 +111,9 @@ public readonly unsafe ref struct SetView
     {
         if (!IsCompact)
         {
-            var walker = new Walker<TState> { State = ref state, Visit = visit };
+            var walker = new SetScanState<TState> { State = ref state, Visit = visit };
             return TableIteration.Scan(
-                Members.Table, cursor, ref walker, static (ref Walker<TState> it, Entry entry) => it.Visit(ref it.State, new Element(entry.Key)));
+                Members.Table, cursor, ref walker, static (ref SetScanState<TState> it, Entry entry) => it.Visit(ref it.State, new Element(entry.Key)));
         }
 
         foreach (var member in this)
@@ -127,7 +127,7 @@ public readonly unsafe ref struct SetView
     /// <summary>The offset of a member in a listpack, or -1.</summary>
     internal static int Find(ReadOnlySpan<byte> pack, Element member) => Listpack.Find(pack, member, Listpack.First(pack), 0);
 
-    private ref struct Walker<TState>
+    private ref struct SetScanState<TState>
     {
         public ref TState State;
         public SetMemberVisitor<TState> Visit;

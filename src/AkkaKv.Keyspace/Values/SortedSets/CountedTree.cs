@@ -73,15 +73,15 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         Insert(new ElementBound(score, element.Key, behind: false), new TreeSlot(score, element));
 
     /// <summary>Adds an element that is after all others; nothing is compared.</summary>
-    public void Append(double score, EntryBlock element) => Insert(default(EndBound), new TreeSlot(score, element));
+    public void Append(double score, EntryBlock element) => Insert(default(AfterLastElementBound), new TreeSlot(score, element));
 
     /// <summary>Removes an existing element from the B+ tree.</summary>
     /// <exception cref="InvalidOperationException">The element is missing: the tree is corrupt.</exception>
-    public void Remove(double score, EntryBlock element) => Remove(new RouteToElement(score, element.Key), element);
+    public void Remove(double score, EntryBlock element) => Remove(new TreePathByMember(score, element.Key), element);
 
     /// <summary>Removes the element at a rank.</summary>
     /// <exception cref="InvalidOperationException">Another element has that rank: the tree is corrupt.</exception>
-    public void RemoveAt(long rank, EntryBlock element) => Remove(new RouteToRank(rank), element);
+    public void RemoveAt(long rank, EntryBlock element) => Remove(new TreePathByRank(rank), element);
 
     /// <summary>Changes the score of an existing element.</summary>
     /// <exception cref="InvalidOperationException">The element is missing: the tree is corrupt.</exception>
@@ -183,7 +183,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
     }
 
     private void Remove<TRoute>(TRoute route, EntryBlock element)
-        where TRoute : struct, ITreeRoute, allows ref struct
+        where TRoute : struct, ITreeRemovalPath, allows ref struct
     {
         var firsts = stackalloc BranchSlot*[MaxHeight];
         var firstCount = 0;

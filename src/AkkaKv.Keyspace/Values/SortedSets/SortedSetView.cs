@@ -62,7 +62,7 @@ public readonly unsafe ref struct SortedSetView
     }
 
     /// <summary>The elements from a rank on, at most <paramref name="count"/>, upwards or downwards.</summary>
-    public SortedSetWalk Walk(long rank, long count, bool downwards)
+    public SortedSetEnumerator Walk(long rank, long count, bool downwards)
     {
         if (count <= 0 || rank < 0 || rank >= Count)
         {
@@ -70,12 +70,12 @@ public readonly unsafe ref struct SortedSetView
         }
 
         return _isLarge
-            ? new SortedSetWalk(_large.Tree.At(rank), count, downwards)
-            : new SortedSetWalk(_pack, PackedSortedSet.At(_pack, (int)rank), count, downwards);
+            ? new SortedSetEnumerator(_large.Tree.At(rank), count, downwards)
+            : new SortedSetEnumerator(_pack, PackedSortedSet.At(_pack, (int)rank), count, downwards);
     }
 
     /// <summary>Enumerates the sorted set's members, lowest score first.</summary>
-    public SortedSetWalk GetEnumerator() => Walk(0, long.MaxValue, downwards: false);
+    public SortedSetEnumerator GetEnumerator() => Walk(0, long.MaxValue, downwards: false);
 
     /// <summary>The elements whose score is in a range: the rank of the first one, and how many.</summary>
     public RankRange InRange(in ScoreRange range)
@@ -114,7 +114,7 @@ public readonly unsafe ref struct SortedSetView
     /// The elements whose member is in a range. The result is well defined only if all scores are equal. Otherwise it matches Redis for compact sorted sets:
     /// find the first match from below (from above if <paramref name="downwards"/>), and continue while in range.
     /// </summary>
-    public RankRange InRange(MemberRange range, bool downwards = false)
+    public RankRange InRange(LexMemberRange range, bool downwards = false)
     {
         if (range.IsEmpty)
         {
@@ -147,15 +147,15 @@ public readonly unsafe ref struct SortedSetView
             return 0;
         }
 
-        var visitor = new TableVisitor<TState> { State = ref state, Visit = visit };
+        var visitor = new SortedSetScanState<TState> { State = ref state, Visit = visit };
         return TableIteration.Scan(
             _large.Table,
             cursor,
             ref visitor,
-            static (ref TableVisitor<TState> it, Entry entry) => it.Visit(ref it.State, new Element(entry.Key), LargeSortedSet.ScoreOf(entry.Block)));
+            static (ref SortedSetScanState<TState> it, Entry entry) => it.Visit(ref it.State, new Element(entry.Key), LargeSortedSet.ScoreOf(entry.Block)));
     }
 
-    private RankRange InPackedRange(MemberRange range, bool downwards)
+    private RankRange InPackedRange(LexMemberRange range, bool downwards)
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         var count = PackedSortedSet.Count(_pack);
@@ -186,7 +186,7 @@ public readonly unsafe ref struct SortedSetView
         return new RankRange(downwards ? count - skipped - found : skipped, found);
     }
 
-    private ref struct TableVisitor<TState>
+    private ref struct SortedSetScanState<TState>
     {
         public ref TState State;
         public SortedSetVisitor<TState> Visit;

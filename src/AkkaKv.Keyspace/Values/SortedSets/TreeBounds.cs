@@ -57,7 +57,7 @@ internal readonly unsafe ref struct MemberBound(ReadOnlySpan<byte> member, bool 
 }
 
 /// <summary>A boundary after all elements.</summary>
-internal readonly unsafe struct EndBound : ITreeBound
+internal readonly unsafe struct AfterLastElementBound : ITreeBound
 {
     public bool TryGetScore(out double boundScore)
     {

@@ -1,7 +1,7 @@
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
 /// <summary>The path from a tree's root to an element that is to be removed.</summary>
-internal unsafe interface ITreeRoute
+internal unsafe interface ITreeRemovalPath
 {
     /// <summary>The index of the branch's child that leads to the element to remove.</summary>
     int ChildOf(TreeNode* branch);
@@ -14,7 +14,7 @@ internal unsafe interface ITreeRoute
 }
 
 /// <summary>The path to an element by score and member.</summary>
-internal readonly unsafe ref struct RouteToElement(double score, ReadOnlySpan<byte> member) : ITreeRoute
+internal readonly unsafe ref struct TreePathByMember(double score, ReadOnlySpan<byte> member) : ITreeRemovalPath
 {
     private readonly ElementBound _bound = new(score, member, behind: true);
 
@@ -28,7 +28,7 @@ internal readonly unsafe ref struct RouteToElement(double score, ReadOnlySpan<by
 }
 
 /// <summary>The path to an element by rank.</summary>
-internal unsafe struct RouteToRank(long rank) : ITreeRoute
+internal unsafe struct TreePathByRank(long rank) : ITreeRemovalPath
 {
     private long _left = rank;
 

@@ -6,13 +6,13 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// </summary>
 public unsafe struct IdlePendingEntries
 {
-    private readonly GroupState* _group;
+    private readonly ConsumerGroupState* _group;
     private readonly long _deliveredByMs;
     private readonly ulong _serialEnd;
     private StreamId _next;
     private bool _isPastNacked;
 
-    internal IdlePendingEntries(GroupState* group, long deliveredByMs)
+    internal IdlePendingEntries(ConsumerGroupState* group, long deliveredByMs)
     {
         _group = group;
         _deliveredByMs = deliveredByMs;

@@ -45,7 +45,7 @@ public readonly unsafe struct StreamGroup
 
     internal EntryBlock Element => _element;
 
-    internal GroupState* State => GroupState.Of(_element);
+    internal ConsumerGroupState* State => ConsumerGroupState.Of(_element);
 
     /// <summary>Finds a consumer; see <see cref="StreamConsumer.Exists"/>.</summary>
     public StreamConsumer FindConsumer(ReadOnlySpan<byte> name) =>
@@ -144,5 +144,5 @@ public readonly unsafe struct PendingEntry
     /// <summary>The next pending entry in the list where this one was found: the group's, a consumer's or the nacked entries.</summary>
     public PendingEntry Next => new(_position.Next);
 
-    internal PendingState* State => (PendingState*)_position.Value;
+    internal PendingEntryState* State => (PendingEntryState*)_position.Value;
 }

@@ -29,7 +29,7 @@ public readonly unsafe ref struct StreamGroupEditor
 
         _location.BeginChange();
         var before = Heap.UsedBytes;
-        group = new StreamGroup(GroupState.Create(&Root->Groups, Heap, _location.Hasher, name), _location.Hasher);
+        group = new StreamGroup(ConsumerGroupState.Create(&Root->Groups, Heap, _location.Hasher, name), _location.Hasher);
         group.State->LastId = lastId;
         group.State->EntriesRead = entriesRead;
         Root->Bytes += Heap.UsedBytes - before;
@@ -85,10 +85,10 @@ public readonly unsafe ref struct StreamGroupEditor
         {
             if (group.State->IsOrderedByTime)
             {
-                new IdTree(&group.State->ByTime, Heap).Remove(((PendingState*)last.Value)->TimeKey);
+                new IdTree(&group.State->ByTime, Heap).Remove(((PendingEntryState*)last.Value)->TimeKey);
             }
 
-            PendingState.Free((PendingState*)last.Value, Heap);
+            PendingEntryState.Free((PendingEntryState*)last.Value, Heap);
             all.Remove(last.Id);
             own.Remove(last.Id);
         }
@@ -124,7 +124,7 @@ public readonly unsafe ref struct StreamGroupEditor
 
         BeginChange(group, consumer, id);
         var before = Heap.UsedBytes;
-        var state = position.Exists ? (PendingState*)position.Value : PendingState.Create(Heap);
+        var state = position.Exists ? (PendingEntryState*)position.Value : PendingEntryState.Create(Heap);
         var changesOwner = state->Consumer != consumer.Element.Address;
         if (position.Exists)
         {
@@ -135,7 +135,7 @@ public readonly unsafe ref struct StreamGroupEditor
             all.Insert(id, (byte*)state);
         }
 
-        *state = new PendingState
+        *state = new PendingEntryState
         {
             Id = id,
             Serial = group.State->NextSerial++,
@@ -179,10 +179,10 @@ public readonly unsafe ref struct StreamGroupEditor
 
         BeginChange(group, new PendingEntry(position).Consumer, id);
         var before = Heap.UsedBytes;
-        var state = (PendingState*)position.Value;
+        var state = (PendingEntryState*)position.Value;
         Unlink(group, state, fromConsumer: true);
         all.Remove(id);
-        PendingState.Free(state, Heap);
+        PendingEntryState.Free(state, Heap);
         EndChange(group, before);
         return true;
     }
@@ -211,7 +211,7 @@ public readonly unsafe ref struct StreamGroupEditor
     }
 
     /// <summary>Takes a pending entry out of the trees that are ordered by time, and if asked out of its consumer's.</summary>
-    private void Unlink(StreamGroup group, PendingState* state, bool fromConsumer)
+    private void Unlink(StreamGroup group, PendingEntryState* state, bool fromConsumer)
     {
         if (state->Consumer == null)
         {

@@ -44,7 +44,7 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
 
     public void MarkAll(EntryBlock entry, byte bit, byte marks) => StreamRoot.MarkAll(RootOf(entry), bit, marks);
 
-    public ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new StreamWalk(contents, entry, bit, heap);
+    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new StreamSnapshotIterator(contents, entry, bit, heap);
 
     public byte RdbTypeOfParts(in SnapshotPart start) => start.StreamRdbType;
 
@@ -76,7 +76,7 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
         }
     }
 
-    public IPartRewriter? BeginRewrite(in SnapshotPart start, ICommandOutput output) =>
+    public IIncrementalCommandRewriter? BeginRewrite(in SnapshotPart start, ICommandOutput output) =>
         start.StreamBytes <= PayloadBytesMax ? null : new StreamRewriter(output.Commands);
 
     public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key) => database.LocationOf(database.CreateStream(key).Entry);

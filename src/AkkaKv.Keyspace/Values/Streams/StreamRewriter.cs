@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>Writes a stream that is visited in parts as short-running commands that recreate it on another server.</summary>
 /// <param name="commands">Receives the commands that recreate the stream.</param>
-internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
+internal sealed class StreamRewriter(ICommandWriter commands) : IIncrementalCommandRewriter
 {
     private byte[] _group = [];
     private byte[] _consumer = [];

@@ -11,7 +11,7 @@ internal unsafe struct StreamRoot
     /// <summary>The nodes by the ids of their master entries: a <see cref="StreamBlock"/> each.</summary>
     public IdTreeRoot Nodes;
 
-    /// <summary>The consumer groups by name: a <see cref="GroupState"/> each.</summary>
+    /// <summary>The consumer groups by name: a <see cref="ConsumerGroupState"/> each.</summary>
     public TableRoot Groups;
 
     /// <summary>The state for idempotent XADD; null until first used.</summary>
@@ -38,7 +38,7 @@ internal unsafe struct StreamRoot
     /// <summary>Bytes of the heap that the stream takes.</summary>
     public long Bytes;
 
-    /// <summary>The link number in <see cref="Snapshots.ValueWalks"/> while snapshots walk the stream; otherwise 0.</summary>
+    /// <summary>The link number in <see cref="Snapshots.LargeValueSnapshotRegistry"/> while snapshots walk the stream; otherwise 0.</summary>
     public uint SnapshotLink;
 
     /// <summary>Frees part of a stream; see <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
@@ -71,14 +71,14 @@ internal unsafe struct StreamRoot
         // Free the pending entries first, within the budget; then the groups and consumers in one go.
         for (var groups = new TableEnumerator(&root->Groups); groups.MoveNext();)
         {
-            if (!GroupState.FreePending(GroupState.Of(groups.Current), heap, ref budget))
+            if (!ConsumerGroupState.FreePending(ConsumerGroupState.Of(groups.Current), heap, ref budget))
             {
                 return false;
             }
         }
 
         var table = new HashTable(&root->Groups, heap, hasher: null);
-        return table.FreeSome(GroupState.Free, ref budget);
+        return table.FreeSome(ConsumerGroupState.Free, ref budget);
     }
 
     /// <summary>Copies a stream; see <see cref="Types.IStructureOperations.Copy"/>.</summary>
@@ -97,7 +97,7 @@ internal unsafe struct StreamRoot
 
         for (var groups = new TableEnumerator(&source->Groups); groups.MoveNext();)
         {
-            GroupState.Copy(groups.Current, &target->Groups, heap, hasher);
+            ConsumerGroupState.Copy(groups.Current, &target->Groups, heap, hasher);
         }
 
         if (source->Producers != null)
@@ -118,7 +118,7 @@ internal unsafe struct StreamRoot
         var hash = hasher.Hash(group.Key);
         var before = heap.UsedBytes;
         new HashTable(&detached->Groups, heap, hasher).Insert(hash, group);
-        detached->Bytes = heap.UsedBytes - before + group.Cost + GroupState.Of(group)->Bytes;
+        detached->Bytes = heap.UsedBytes - before + group.Cost + ConsumerGroupState.Of(group)->Bytes;
         var groups = new HashTable(&stream->Groups, heap, hasher);
         groups.Step();
         groups.Remove(hash, groups.Find(group, hash));
@@ -137,7 +137,7 @@ internal unsafe struct StreamRoot
         for (var groups = new TableEnumerator(&root->Groups); groups.MoveNext();)
         {
             groups.Current.Mark(bit, marks);
-            for (var consumers = new TableEnumerator(&GroupState.Of(groups.Current)->Consumers); consumers.MoveNext();)
+            for (var consumers = new TableEnumerator(&ConsumerGroupState.Of(groups.Current)->Consumers); consumers.MoveNext();)
             {
                 consumers.Current.Mark(bit, marks);
             }

@@ -56,8 +56,8 @@ internal sealed class StringOperations : TypeOperations
     }
 
     private static ReadOnlySpan<byte> EncodingOf(Entry entry, int embeddedLengthMax) =>
-        entry.Form == StringForm.Raw ? "raw"u8
-        : entry.Form == StringForm.Plain && CanonicalInteger.TryParse(entry.StringValue, out _) ? "int"u8
+        entry.Form == StringEncodingHint.Raw ? "raw"u8
+        : entry.Form == StringEncodingHint.Plain && CanonicalInteger.TryParse(entry.StringValue, out _) ? "int"u8
         : entry.StringValue.Length <= embeddedLengthMax ? "embstr"u8
         : "raw"u8;
 }

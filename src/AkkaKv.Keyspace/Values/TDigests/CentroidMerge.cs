@@ -6,13 +6,13 @@ namespace AkkaKv.Keyspace.Values.TDigests;
 internal static class CentroidMerge
 {
     /// <summary>How many centroids the next batch may have.</summary>
-    public static int BatchLimit(in TDigestHead head, int count) => Math.Max(1, head.Capacity - 1 - count);
+    public static int BatchLimit(in TDigestHeader head, int count) => Math.Max(1, head.Capacity - 1 - count);
 
     /// <summary>Merges a sorted batch into a t-digest's centroids, and returns the new number of centroids.</summary>
     /// <param name="head">The digest's header, which is brought up to date.</param>
     /// <param name="centroids">The digest's centroids, with room for exactly the batch after them.</param>
     /// <param name="batch">The centroids to add, ordered by mean; not empty.</param>
-    public static int Add(ref TDigestHead head, Span<Centroid> centroids, ReadOnlySpan<Centroid> batch)
+    public static int Add(ref TDigestHeader head, Span<Centroid> centroids, ReadOnlySpan<Centroid> batch)
     {
         var added = Interleave(centroids, batch);
         head.Weight += added;

@@ -21,7 +21,7 @@ public readonly ref struct TDigestEditor
     /// <param name="database">The database to add the t-digest to.</param>
     /// <param name="key">The key of the new t-digest.</param>
     /// <param name="compression">The t-digest's compression parameter, from 1 to <see cref="TDigestView.CompressionMax"/>.</param>
-    public static void Create(Database database, ReadOnlySpan<byte> key, int compression) => Store(database, key, TDigestHead.Empty(compression), []);
+    public static void Create(Database database, ReadOnlySpan<byte> key, int compression) => Store(database, key, TDigestHeader.Empty(compression), []);
 
     /// <summary>The most bytes that the result of <see cref="Merge"/> can have.</summary>
     public static int MergedSizeMax(int compression, ReadOnlySpan<Entry> sources) => TDigestView.SizeOf(MergedCountMax(compression, sources));
@@ -30,7 +30,7 @@ public readonly ref struct TDigestEditor
     /// <returns>False, with nothing changed, if the merged t-digest would have more than <see cref="TDigestView.ObservationsMax"/> observations.</returns>
     public static bool Merge(Database database, ReadOnlySpan<byte> key, int compression, ReadOnlySpan<Entry> sources)
     {
-        var head = TDigestHead.Empty(compression);
+        var head = TDigestHeader.Empty(compression);
         using var merged = new PooledBuffer<Centroid>(MergedCountMax(compression, sources));
         var count = 0;
         foreach (var entry in sources)
@@ -87,14 +87,14 @@ public readonly ref struct TDigestEditor
     public void Reset()
     {
         _location.BeginChange();
-        View.Head = TDigestHead.Empty(View.Compression);
+        View.Head = TDigestHeader.Empty(View.Compression);
         Truncate(0);
     }
 
     /// <summary>Gives a key, which is missing or holds a digest, this content and no expiry.</summary>
-    internal static void Store(Database database, ReadOnlySpan<byte> key, in TDigestHead head, ReadOnlySpan<Centroid> centroids)
+    internal static void Store(Database database, ReadOnlySpan<byte> key, in TDigestHeader head, ReadOnlySpan<Centroid> centroids)
     {
-        var digest = new TDigestView(FlatValue.Create(database, key, DataType.TDigest, TDigestView.SizeOf(centroids.Length)).Entry);
+        var digest = new TDigestView(SketchBufferFactory.Create(database, key, DataType.TDigest, TDigestView.SizeOf(centroids.Length)).Entry);
         digest.Head = head;
         centroids.CopyTo(digest.Centroids);
     }
@@ -107,7 +107,7 @@ public readonly ref struct TDigestEditor
             count += new TDigestView(entry).Centroids.Length;
         }
 
-        return (int)Math.Min(count, TDigestHead.Empty(compression).Capacity);
+        return (int)Math.Min(count, TDigestHeader.Empty(compression).Capacity);
     }
 
     /// <summary>The length of the value is the number of centroids, so it is set before a smaller block is sought, which may fail.</summary>

@@ -4,7 +4,7 @@ namespace AkkaKv.Keyspace.Values.TDigests;
 
 /// <summary>The start of a t-digest in memory. The centroids follow it, ordered by their means.</summary>
 [StructLayout(LayoutKind.Sequential, Size = Size)]
-internal struct TDigestHead
+internal struct TDigestHeader
 {
     public const int Size = 48;
 
@@ -28,7 +28,7 @@ internal struct TDigestHead
     /// <summary>Redis's capacity for centroids and buffered values. Batches are split at this size, so that they combine as in Redis.</summary>
     public readonly int Capacity => (6 * Compression) + 10;
 
-    public static TDigestHead Empty(int compression) => new() { Compression = compression, Min = double.MaxValue, Max = double.MinValue };
+    public static TDigestHeader Empty(int compression) => new() { Compression = compression, Min = double.MaxValue, Max = double.MinValue };
 }
 
 /// <summary>A t-digest centroid: neighbouring observations, of which only the mean and the count are kept.</summary>

@@ -17,7 +17,7 @@ internal sealed class TDigestOperations() : ModuleOperations("TDIS-TYPE", versio
         var (capacity, count, bufferedCount, compressions) = (fields.TakeNumber(), fields.TakeNumber(), fields.TakeNumber(), fields.TakeNumber());
         var (weight, bufferedWeight) = (fields.TakeDouble(), fields.TakeDouble());
         Require(IsCount(compression, TDigestView.CompressionMax), "a compression outside the limits");
-        var head = TDigestHead.Empty((int)compression) with { Compressions = (long)compressions };
+        var head = TDigestHeader.Empty((int)compression) with { Compressions = (long)compressions };
         Require(capacity == (ulong)head.Capacity && count <= capacity, "a capacity that does not match its compression or its centroids");
 
         var centroids = TakeCentroids(fields, (int)count, ref head.Weight);
@@ -43,7 +43,7 @@ internal sealed class TDigestOperations() : ModuleOperations("TDIS-TYPE", versio
     {
         var value = new TDigestView(entry);
         var head = value.Head with { UnmergedCount = 0, UnmergedWeight = 0 };
-        digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TDigestHead>(in head)));
+        digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TDigestHeader>(in head)));
         digest.Mix(MemoryMarshal.AsBytes(value.Centroids));
     }
 

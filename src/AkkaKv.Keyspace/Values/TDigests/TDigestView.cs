@@ -40,9 +40,9 @@ public readonly ref struct TDigestView
     /// <summary>The greatest observation; NaN if there is none.</summary>
     public double Max => Observations == 0 ? double.NaN : Head.Max;
 
-    internal ref TDigestHead Head => ref MemoryMarshal.AsRef<TDigestHead>(_bytes);
+    internal ref TDigestHeader Head => ref MemoryMarshal.AsRef<TDigestHeader>(_bytes);
 
-    internal Span<Centroid> Centroids => MemoryMarshal.Cast<byte, Centroid>(_bytes[TDigestHead.Size..]);
+    internal Span<Centroid> Centroids => MemoryMarshal.Cast<byte, Centroid>(_bytes[TDigestHeader.Size..]);
 
-    internal static int SizeOf(int centroids) => TDigestHead.Size + (centroids * Centroid.Size);
+    internal static int SizeOf(int centroids) => TDigestHeader.Size + (centroids * Centroid.Size);
 }

@@ -20,8 +20,8 @@ public readonly ref struct TopKEditor
     /// <summary>Adds a new key with an empty list of dimensions that <see cref="TopKView.Allows"/>.</summary>
     public static TopKView Create(Database database, ReadOnlySpan<byte> key, int k, int width, int depth, double decay, int textBytes = 0)
     {
-        var list = new TopKView(FlatValue.Create(database, key, DataType.TopK, TopKView.SizeOf(k, width, depth) + textBytes).Entry);
-        list.Head = new TopKHead { K = k, Width = width, Depth = depth, Decay = decay };
+        var list = new TopKView(SketchBufferFactory.Create(database, key, DataType.TopK, TopKView.SizeOf(k, width, depth) + textBytes).Entry);
+        list.Head = new TopKHeader { K = k, Width = width, Depth = depth, Decay = decay };
         return list;
     }
 
@@ -87,7 +87,7 @@ public readonly ref struct TopKEditor
     }
 
     /// <summary>In the top-k heap, an item sinks past an equal count only at its first step, as in Redis. The order decides which of equal items is expelled next.</summary>
-    private static void SiftDown(Span<TopKLeader> heap, int start)
+    private static void SiftDown(Span<TopKHeapItem> heap, int start)
     {
         var moving = heap[start];
         var position = start;

@@ -4,7 +4,7 @@ namespace AkkaKv.Keyspace.Values.TopK;
 
 /// <summary>The start of a top-k list in memory. The buckets follow it row by row, then the heap of leaders, then the text of their items.</summary>
 [StructLayout(LayoutKind.Sequential, Size = Size)]
-internal struct TopKHead
+internal struct TopKHeader
 {
     public const int Size = 32;
 
@@ -30,7 +30,7 @@ internal record struct TopKBucket(uint Fingerprint, uint Count)
 }
 
 /// <summary>One of the k listed items. They form a min-heap by count.</summary>
-internal record struct TopKLeader(uint Fingerprint, uint Count, int TextStart, int Length)
+internal record struct TopKHeapItem(uint Fingerprint, uint Count, int TextStart, int Length)
 {
     public const int Size = 16;
 
@@ -40,9 +40,9 @@ internal record struct TopKLeader(uint Fingerprint, uint Count, int TextStart, i
 
 /// <summary>
 /// A leader as files have it: the memory of a struct of 64-bit Redis. Redis replaces the pointer when it loads one, and never reads the padding,
-/// so the padding of the first leader carries <see cref="TopKHead.Additions"/>.
+/// so the padding of the first leader carries <see cref="TopKHeader.Additions"/>.
 /// </summary>
-internal record struct SavedLeader(uint Fingerprint, uint Length, ulong Pointer, uint Count, uint Padding)
+internal record struct RdbTopKHeapItem(uint Fingerprint, uint Length, ulong Pointer, uint Count, uint Padding)
 {
     public const int Size = 24;
 }

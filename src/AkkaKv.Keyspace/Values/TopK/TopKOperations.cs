@@ -22,7 +22,7 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
 
         var buckets = fields.TakeString();
         var image = fields.TakeString();
-        if (buckets.Length != width * depth * TopKBucket.Size || image.Length != k * SavedLeader.Size)
+        if (buckets.Length != width * depth * TopKBucket.Size || image.Length != k * RdbTopKHeapItem.Size)
         {
             throw new InvalidDataException("the buckets or the heap of a top-k list do not match its dimensions");
         }
@@ -31,7 +31,7 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         var lengths = new int[k];
         var text = TakeItems(fields, lengths);
         var list = TopKEditor.Create(database, key, (int)k, (int)width, (int)depth, decay, text.Length);
-        var leaders = MemoryMarshal.Cast<byte, SavedLeader>(image);
+        var leaders = MemoryMarshal.Cast<byte, RdbTopKHeapItem>(image);
         buckets.CopyTo(MemoryMarshal.AsBytes(list.Buckets));
         list.Head.Additions = leaders[0].Padding;
         for (var position = 0; position < k; position++)
@@ -45,12 +45,12 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         // The items' offsets in the text buffer are not part of the digest.
         var list = new TopKView(entry);
         var head = list.Head with { TextEnd = 0 };
-        digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TopKHead>(in head)));
+        digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TopKHeader>(in head)));
         digest.Mix(MemoryMarshal.AsBytes(list.Buckets));
         for (var position = 0; position < list.K; position++)
         {
             var leader = list.Leaders[position] with { TextStart = 0 };
-            digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TopKLeader>(in leader)));
+            digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TopKHeapItem>(in leader)));
             digest.Mix(list.ItemAt(position));
         }
     }
@@ -71,12 +71,12 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         fields.Double(list.Decay);
         fields.String(MemoryMarshal.AsBytes(list.Buckets));
 
-        using var image = new PooledBuffer<SavedLeader>(list.K);
+        using var image = new PooledBuffer<RdbTopKHeapItem>(list.K);
         var longest = 0;
         for (var position = 0; position < list.K; position++)
         {
             var leader = list.Leaders[position];
-            image.Span[position] = new SavedLeader(leader.Fingerprint, (uint)leader.Length, Pointer: 0, leader.Count, Padding: 0);
+            image.Span[position] = new RdbTopKHeapItem(leader.Fingerprint, (uint)leader.Length, Pointer: 0, leader.Count, Padding: 0);
             longest = Math.Max(longest, leader.Length);
         }
 

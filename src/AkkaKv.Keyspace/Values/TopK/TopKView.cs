@@ -39,11 +39,11 @@ public readonly ref struct TopKView
     /// <summary>The total size in bytes of the items in the top-k list.</summary>
     public int ItemBytes => Head.ItemBytes;
 
-    internal ref TopKHead Head => ref MemoryMarshal.AsRef<TopKHead>(_bytes);
+    internal ref TopKHeader Head => ref MemoryMarshal.AsRef<TopKHeader>(_bytes);
 
-    internal Span<TopKBucket> Buckets => MemoryMarshal.Cast<byte, TopKBucket>(_bytes[TopKHead.Size..LeadersStart]);
+    internal Span<TopKBucket> Buckets => MemoryMarshal.Cast<byte, TopKBucket>(_bytes[TopKHeader.Size..LeadersStart]);
 
-    internal Span<TopKLeader> Leaders => MemoryMarshal.Cast<byte, TopKLeader>(_bytes[LeadersStart..TextStart]);
+    internal Span<TopKHeapItem> Leaders => MemoryMarshal.Cast<byte, TopKHeapItem>(_bytes[LeadersStart..TextStart]);
 
     internal Span<byte> Text => _bytes[TextStart..];
 
@@ -54,10 +54,10 @@ public readonly ref struct TopKView
     /// <summary>Whether a list of these dimensions is within the limits.</summary>
     public static bool Allows(long k, long width, long depth) =>
         k is >= 1 and <= TableBytesMax && width is >= 1 and <= TableBytesMax && depth is >= 1 and <= DepthMax
-        && (k * SavedLeader.Size) + (width * depth * TopKBucket.Size) <= TableBytesMax;
+        && (k * RdbTopKHeapItem.Size) + (width * depth * TopKBucket.Size) <= TableBytesMax;
 
     /// <summary>Bytes of an empty list that is within the limits.</summary>
-    public static int SizeOf(int k, int width, int depth) => TopKHead.Size + (width * depth * TopKBucket.Size) + (k * TopKLeader.Size);
+    public static int SizeOf(int k, int width, int depth) => TopKHeader.Size + (width * depth * TopKBucket.Size) + (k * TopKHeapItem.Size);
 
     /// <summary>Whether the item is in the top-k list.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Find(item, FingerprintOf(item)) >= 0;
@@ -133,7 +133,7 @@ public readonly ref struct TopKView
     {
         item.CopyTo(Text[Head.TextEnd..]);
         Head.ItemBytes += item.Length - Leaders[position].Length;
-        Leaders[position] = new TopKLeader(fingerprint, count, Head.TextEnd, item.Length);
+        Leaders[position] = new TopKHeapItem(fingerprint, count, Head.TextEnd, item.Length);
         Head.TextEnd += item.Length;
     }
 }

@@ -15,14 +15,14 @@ internal unsafe interface IPartOperations : IStructureOperations
     /// <summary>Whether copying or visiting the structure in one piece would take long: then snapshots walk it.</summary>
     bool IsWorthWalking(EntryBlock entry);
 
-    /// <summary>The address of the structure's link number in <see cref="ValueWalks"/>.</summary>
+    /// <summary>The address of the structure's link number in <see cref="LargeValueSnapshotRegistry"/>.</summary>
     uint* SnapshotLinkOf(EntryBlock entry);
 
     /// <summary>Sets one snapshot's bit in the marks of everything in the structure.</summary>
     void MarkAll(EntryBlock entry, byte bit, byte marks);
 
     /// <summary>Begins a snapshot's walk through the structure.</summary>
-    ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap);
+    LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap);
 
     /// <summary>The <see cref="RdbValueType"/> that <see cref="SavePart"/> writes for the large value that begins with this part.</summary>
     byte RdbTypeOfParts(in SnapshotPart start);
@@ -31,11 +31,11 @@ internal unsafe interface IPartOperations : IStructureOperations
     void SavePart(in SnapshotPart part, IValueOutput output);
 
     /// <summary>Begins to write a value as commands. Null: its parts are saved into the payload of one RESTORE instead.</summary>
-    IPartRewriter? BeginRewrite(in SnapshotPart start, ICommandOutput output);
+    IIncrementalCommandRewriter? BeginRewrite(in SnapshotPart start, ICommandOutput output);
 }
 
 /// <summary>Writes one large value as commands, none of which takes long on the server that executes it.</summary>
-internal interface IPartRewriter
+internal interface IIncrementalCommandRewriter
 {
     /// <summary>Writes the next of the parts between the value's start and its end.</summary>
     void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output);

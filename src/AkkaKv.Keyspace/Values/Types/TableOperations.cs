@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Table;
 namespace AkkaKv.Keyspace.Values.Types;
 
 /// <summary>The base of hashes, sets and sorted sets: a large value is a hash table of elements, and snapshots walk that table.</summary>
-internal abstract unsafe class TableOperations : TypeOperations, IPartOperations, IPartRewriter
+internal abstract unsafe class TableOperations : TypeOperations, IPartOperations, IIncrementalCommandRewriter
 {
     // Snapshots visit a table of this many elements in parts. A smaller table is copied or visited whole, which is too quick to delay requests.
     private const long WalkedFromElements = 512;
@@ -41,9 +41,9 @@ internal abstract unsafe class TableOperations : TypeOperations, IPartOperations
         }
     }
 
-    public ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new TableWalk(contents, entry, bit, heap);
+    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new HashTableSnapshotIterator(contents, entry, bit, heap);
 
-    public IPartRewriter BeginRewrite(in SnapshotPart start, ICommandOutput output)
+    public IIncrementalCommandRewriter BeginRewrite(in SnapshotPart start, ICommandOutput output)
     {
         output.BeginBatches(AddCommand);
         return this;

@@ -32,7 +32,7 @@ public sealed unsafe class IncrementalVectorSearch : INodeLabels
     private readonly IMatchCollector _collector;
 
     // The graph search's state; null for an exact search, which compares all elements.
-    private readonly GraphWalk? _walk;
+    private readonly IncrementalGraphSearch? _walk;
 
     // The ids below this are still to be compared. They are taken from the top, because a removal only ever gives a node a lower id.
     private int _idsLeft = int.MaxValue;
@@ -47,7 +47,7 @@ public sealed unsafe class IncrementalVectorSearch : INodeLabels
             return;
         }
 
-        _walk = new GraphWalk();
+        _walk = new IncrementalGraphSearch();
         _walk.Begin(set.Graph->Entry, layer: 0, limits.Ef, effort: limits.Effort);
     }
 
@@ -85,7 +85,7 @@ public sealed unsafe class IncrementalVectorSearch : INodeLabels
 
     private bool TryCollect(GraphRoot* graph, GraphNode* node, float distance)
     {
-        if (_filter is not null && !new VectorSetView.ByAttributes(_filter).Accepts(node))
+        if (_filter is not null && !new VectorSetView.AttributeNodeFilter(_filter).Accepts(node))
         {
             return false;
         }

@@ -14,7 +14,7 @@ public readonly unsafe struct VectorSetEditor
 
     private VectorSetRoot* Root => (VectorSetRoot*)_location.Address;
 
-    private VectorSetBlocks Blocks => new(Root, _location.Heap);
+    private VectorSetAllocator Blocks => new(Root, _location.Heap);
 
     /// <summary>Adds an element, or replaces the vector of an existing one. Returns whether it was added.</summary>
     /// <param name="name">The name of the vector set element to add or replace.</param>

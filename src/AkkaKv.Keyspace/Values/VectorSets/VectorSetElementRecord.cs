@@ -14,29 +14,29 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
     /// <summary>The shape of the set; not a valid one if the record has no header.</summary>
-    public VectorSetShape Shape => _bytes.Length >= sizeof(RecordHead) && Head is { Version: Version } head
+    public VectorSetShape Shape => _bytes.Length >= sizeof(VectorRecordHeader) && Head is { Version: Version } head
         ? new VectorSetShape(head.Dimensions, head.Quantization, head.M, head.ProjectedFrom)
         : default;
 
-    private RecordHead Head => MemoryMarshal.Read<RecordHead>(_bytes);
+    private VectorRecordHeader Head => MemoryMarshal.Read<VectorRecordHeader>(_bytes);
 
     private VectorFormat Format => new(Head.Dimensions, Head.Quantization);
 
-    private ReadOnlySpan<byte> Vector => _bytes.Slice(sizeof(RecordHead), Format.Bytes);
+    private ReadOnlySpan<byte> Vector => _bytes.Slice(sizeof(VectorRecordHeader), Format.Bytes);
 
-    private ReadOnlySpan<RecordLink> Links => MemoryMarshal.Cast<byte, RecordLink>(_bytes[(sizeof(RecordHead) + Format.Bytes)..]);
+    private ReadOnlySpan<VectorRecordLink> Links => MemoryMarshal.Cast<byte, VectorRecordLink>(_bytes[(sizeof(VectorRecordHeader) + Format.Bytes)..]);
 
     /// <summary>Bytes that are enough for any record of a format.</summary>
-    public static int BytesMax(VectorFormat format) => sizeof(RecordHead) + format.Bytes + ((GraphRoot.LevelMax + 1) * GraphRoot.LinksMax * sizeof(RecordLink));
+    public static int BytesMax(VectorFormat format) => sizeof(VectorRecordHeader) + format.Bytes + ((GraphRoot.LevelMax + 1) * GraphRoot.LinksMax * sizeof(VectorRecordLink));
 
     /// <summary>Writes the record of a node, and returns its length.</summary>
     public static int Write(VectorSetRoot* set, GraphNode* node, Span<byte> record)
     {
         var shape = set->Shape;
-        MemoryMarshal.Write(record, new RecordHead(
+        MemoryMarshal.Write(record, new VectorRecordHeader(
             Version, shape.Quantization, node->Level, shape.Dimensions, shape.ProjectedFrom, shape.M, node->Id, node->BaseRoom, node->UpperRoom, node->Scale));
-        set->Graph.VectorOf(node).CopyTo(record[sizeof(RecordHead)..]);
-        var length = sizeof(RecordHead) + set->Graph.Format.Bytes;
+        set->Graph.VectorOf(node).CopyTo(record[sizeof(VectorRecordHeader)..]);
+        var length = sizeof(VectorRecordHeader) + set->Graph.Format.Bytes;
         for (var layer = 0; layer <= node->Level; layer++)
         {
             foreach (var id in node->Links(layer).Ids)
@@ -46,8 +46,8 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
                     break;
                 }
 
-                MemoryMarshal.Write(record[length..], new RecordLink((byte)layer, id));
-                length += sizeof(RecordLink);
+                MemoryMarshal.Write(record[length..], new VectorRecordLink((byte)layer, id));
+                length += sizeof(VectorRecordLink);
             }
         }
 
@@ -62,13 +62,13 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
             return false;
         }
 
-        var linkBytes = _bytes.Length - sizeof(RecordHead) - Format.Bytes;
-        if (linkBytes < 0 || linkBytes % sizeof(RecordLink) != 0 || !Format.Accepts(Vector))
+        var linkBytes = _bytes.Length - sizeof(VectorRecordHeader) - Format.Bytes;
+        if (linkBytes < 0 || linkBytes % sizeof(VectorRecordLink) != 0 || !Format.Accepts(Vector))
         {
             return false;
         }
 
-        var previous = new RecordLink(0, -1);
+        var previous = new VectorRecordLink(0, -1);
         foreach (var link in Links)
         {
             var isInOrder = link.Layer > previous.Layer || (link.Layer == previous.Layer && link.Id > previous.Id);
@@ -101,10 +101,10 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     }
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
-    private readonly record struct RecordHead(
+    private readonly record struct VectorRecordHeader(
         byte Version, Quantization Quantization, byte Level, int Dimensions, int ProjectedFrom, int M, int Id, ushort BaseRoom, ushort UpperRoom,
         VectorScale Scale);
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
-    private readonly record struct RecordLink(byte Layer, int Id);
+    private readonly record struct VectorRecordLink(byte Layer, int Id);
 }

@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Vectors;
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
 /// <summary>Loads a vector set with its graph, in the format that <see cref="VectorSetSaver"/> describes. No node is linked before all are loaded, because links also name later nodes.</summary>
-internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks blocks, ModuleFields fields)
+internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAllocator blocks, ModuleFields fields)
 {
     // The most links that Redis accepts in a layer.
     private const int SavedLinksMax = 4 * VectorSetShape.MMax;
@@ -40,7 +40,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
         var heap = database.Contents.Heap;
         var before = heap.UsedBytes;
         var root = VectorSetRoot.Empty(shape);
-        var blocks = new VectorSetBlocks(&root, heap);
+        var blocks = new VectorSetAllocator(&root, heap);
         try
         {
             var loader = new VectorSetLoader(&root, blocks, fields);

@@ -21,7 +21,7 @@ internal sealed unsafe class VectorSetOperations() : ModuleOperations("vectorset
     public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget)
     {
         var before = heap.UsedBytes;
-        var isFreed = new VectorSetBlocks(VectorSetRoot.Of(entry), heap).FreeSome(ref budget);
+        var isFreed = new VectorSetAllocator(VectorSetRoot.Of(entry), heap).FreeSome(ref budget);
         VectorSetRoot.Of(entry)->Bytes += heap.UsedBytes - before;
         return isFreed;
     }
@@ -29,7 +29,7 @@ internal sealed unsafe class VectorSetOperations() : ModuleOperations("vectorset
     public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
     {
         var before = heap.UsedBytes;
-        new VectorSetBlocks(VectorSetRoot.Of(copy), heap).CopyFrom(VectorSetRoot.Of(entry));
+        new VectorSetAllocator(VectorSetRoot.Of(copy), heap).CopyFrom(VectorSetRoot.Of(entry));
         VectorSetRoot.Of(copy)->Bytes = heap.UsedBytes - before;
     }
 

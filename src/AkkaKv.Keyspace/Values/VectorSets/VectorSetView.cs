@@ -37,7 +37,7 @@ public readonly unsafe ref struct VectorSetView
     public long Insertions => _root->Insertions;
 
     /// <summary>How many vectors are compared with a query in about 100 microseconds.</summary>
-    public int ComparisonsPerStep => GraphWalk.ComparisonsPerStep(_root->Graph.Format);
+    public int ComparisonsPerStep => IncrementalGraphSearch.ComparisonsPerStep(_root->Graph.Format);
 
     /// <summary>About how many vectors a search compares for each element whose links it follows.</summary>
     public int ComparisonsPerVisit => _root->Graph.RoomIn(1) / 2;
@@ -76,8 +76,8 @@ public readonly unsafe ref struct VectorSetView
         var graph = &_root->Graph;
         var node = search.QueryOf(graph->Format, query);
         var found = filter is null
-            ? search.Nearest(graph, node, ef, default(AnyNode), long.MaxValue)
-            : search.Nearest(graph, node, ef, new ByAttributes(filter), effort > 0 ? effort : long.MaxValue);
+            ? search.Nearest(graph, node, ef, default(AcceptAllNodesFilter), long.MaxValue)
+            : search.Nearest(graph, node, ef, new AttributeNodeFilter(filter), effort > 0 ? effort : long.MaxValue);
         return new VectorMatches(graph, found) { HasUsedUpEffort = search.HasUsedUpEffort };
     }
 
@@ -89,13 +89,13 @@ public readonly unsafe ref struct VectorSetView
         var graph = &_root->Graph;
         var node = search.QueryOf(graph->Format, query);
         return new VectorMatches(
-            graph, filter is null ? search.Scan(graph, node, count, default(AnyNode)) : search.Scan(graph, node, count, new ByAttributes(filter)));
+            graph, filter is null ? search.Scan(graph, node, count, default(AcceptAllNodesFilter)) : search.Scan(graph, node, count, new AttributeNodeFilter(filter)));
     }
 
     private VectorElement ElementOf(TreeCursor cursor) => new(&_root->Graph, VectorSetElementData.Of(cursor.Element)->Node);
 
     /// <summary>Lets the graph ask an <see cref="IAttributeFilter"/>.</summary>
-    internal readonly struct ByAttributes(IAttributeFilter filter) : INodeFilter
+    internal readonly struct AttributeNodeFilter(IAttributeFilter filter) : INodeFilter
     {
         public bool Accepts(GraphNode* node) => VectorSetElementData.Of(node)->Attributes is { IsEmpty: false } attributes && filter.Accepts(attributes);
     }

@@ -36,7 +36,7 @@ internal sealed class AofFileReader
 
     /// <summary>Whether a block is expected at an offset, is the last one, and lacks a sector.</summary>
     /// <exception cref="IOException">The append-only file cannot be read.</exception>
-    public bool IsTornAt(long offset) => offset == NextBlockAt && TornBlock.IsAt(_file, offset);
+    public bool IsTornAt(long offset) => offset == NextBlockAt && TornBlockDetector.IsAt(_file, offset);
 
     /// <summary>Computes the checksum of a part of the append-only file.</summary>
     /// <param name="offset">The file position of the bytes to checksum.</param>

@@ -100,7 +100,7 @@ internal sealed class AofOutput
     }
 
     /// <summary>Takes over the result of an fsync that ran in the background.</summary>
-    public void Apply(in BackgroundFsync.Result fsync)
+    public void Apply(in BackgroundFsync.FsyncResult fsync)
     {
         Remember(ref _fsyncNanosecondsMax, fsync.BegunAtNanoseconds);
         if (fsync.Failure is not null)

@@ -142,20 +142,20 @@ internal sealed class AofStream
         _position = null;
         _doubtsAtSwitch = _writer.UnrepairedFsyncFailures;
         string? problem = null;
-        _writer.Add(new AofWriterAction.Switch(EndOffset, open, error => problem = error));
+        _writer.Add(new AofWriterAction.SwitchAofFile(EndOffset, open, error => problem = error));
         if (last is { } position)
         {
             AppendPosition(position);
         }
 
-        _writer.Add(new AofWriterAction.Report(EndOffset, () => done(problem)));
+        _writer.Add(new AofWriterAction.NotifyWhenFsynced(EndOffset, () => done(problem)));
     }
 
     /// <summary>Called when a new base has replaced the files from before the last <see cref="SwitchTo"/>, which repairs their failed fsyncs.</summary>
     public void Rewritten() => _doubtsSettled = _doubtsAtSwitch;
 
     /// <summary>Ends the stream of commands. The writer closes the append-only file once it is fsynced.</summary>
-    public void End() => _writer.Add(new AofWriterAction.End(EndOffset));
+    public void End() => _writer.Add(new AofWriterAction.CloseAofFile(EndOffset));
 
     private void Annotate(long second)
     {

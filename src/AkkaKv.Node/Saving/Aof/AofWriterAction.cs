@@ -13,7 +13,7 @@ internal abstract record AofWriterAction(long Offset)
     /// <param name="Offset">The stream offset at which the new file begins.</param>
     /// <param name="Open">Creates the new append-only file. If this function throws an I/O error, the old file stays in use.</param>
     /// <param name="Done">Called on the writer's thread after the switch of files, with an error text or null.</param>
-    internal sealed record Switch(long Offset, Func<IAofFile> Open, Action<string?> Done) : AofWriterAction(Offset)
+    internal sealed record SwitchAofFile(long Offset, Func<IAofFile> Open, Action<string?> Done) : AofWriterAction(Offset)
     {
         public override IAofFile Perform(IAofFile file)
         {
@@ -34,7 +34,7 @@ internal abstract record AofWriterAction(long Offset)
     /// <summary>Calls back once the stream is fsynced up to an offset.</summary>
     /// <param name="Offset">The stream offset that must be fsynced before the callback runs.</param>
     /// <param name="Done">Called on the writer's thread once the offset is fsynced.</param>
-    internal sealed record Report(long Offset, Action Done) : AofWriterAction(Offset)
+    internal sealed record NotifyWhenFsynced(long Offset, Action Done) : AofWriterAction(Offset)
     {
         public override IAofFile Perform(IAofFile file)
         {
@@ -45,7 +45,7 @@ internal abstract record AofWriterAction(long Offset)
 
     /// <summary>Ends the stream of commands and closes the append-only file.</summary>
     /// <param name="Offset">The offset at which the stream ends.</param>
-    internal sealed record End(long Offset) : AofWriterAction(Offset)
+    internal sealed record CloseAofFile(long Offset) : AofWriterAction(Offset)
     {
         public override IAofFile? Perform(IAofFile file) => null;
     }

@@ -18,7 +18,7 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
 
     private IWorker? _worker;
     private IAofFile? _file;
-    private Result _result;
+    private FsyncResult _result;
     private int _state;
 
     /// <summary>Whether an fsync is under way, or its result has not been taken yet.</summary>
@@ -30,13 +30,13 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
     /// <param name="nowNanoseconds">The current monotonic time in nanoseconds.</param>
     public void Begin(IAofFile file, long offset, long nowNanoseconds)
     {
-        (_file, _result) = (file, new Result(offset, file.Length, nowNanoseconds, null));
+        (_file, _result) = (file, new FsyncResult(offset, file.Length, nowNanoseconds, null));
         Volatile.Write(ref _state, Running);
         (_worker ??= workers.StartWorker("aof-fsync", Step)).Wake();
     }
 
     /// <summary>Takes the result of the background fsync, once. Returns false while the fsync is running, or if none was begun.</summary>
-    public bool TryTake(out Result result)
+    public bool TryTake(out FsyncResult result)
     {
         if (Volatile.Read(ref _state) != Answered)
         {
@@ -83,5 +83,5 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
     /// <param name="Length">How long the file was when the fsync began.</param>
     /// <param name="BegunAtNanoseconds">When the fsync began.</param>
     /// <param name="Failure">The error; null if the fsync succeeded.</param>
-    public readonly record struct Result(long Offset, long Length, long BegunAtNanoseconds, Exception? Failure);
+    public readonly record struct FsyncResult(long Offset, long Length, long BegunAtNanoseconds, Exception? Failure);
 }

@@ -27,7 +27,7 @@ internal static class RedisFieldReader
     private static readonly string[] VectorTypes = ["FLOAT32", "FLOAT64", "BFLOAT16", "FLOAT16", "INT8", "UINT8", "INT32", "INT64"];
     private static readonly string[] Metrics = ["L2", "IP", "COSINE"];
 
-    private enum Kind : ulong
+    private enum SavedFieldKind : ulong
     {
         Text = 1,
         Numeric = 2,
@@ -37,7 +37,7 @@ internal static class RedisFieldReader
         Shape = 32,
     }
 
-    private enum Algorithm : ulong
+    private enum SavedVectorAlgorithm : ulong
     {
         Flat,
         Hnsw,
@@ -61,7 +61,7 @@ internal static class RedisFieldReader
         }
 
         words.Add(name);
-        var (kind, options) = ((Kind)fields.TakeNumber(), fields.TakeNumber());
+        var (kind, options) = ((SavedFieldKind)fields.TakeNumber(), fields.TakeNumber());
 
         // Skip the field's index among the sortable fields.
         Skip(fields, 1);
@@ -73,16 +73,16 @@ internal static class RedisFieldReader
         bool Has(ulong option) => (options & option) != 0;
     }
 
-    private static void ReadKind(ModuleFields fields, Kind kind, RequestArgumentList words)
+    private static void ReadKind(ModuleFields fields, SavedFieldKind kind, RequestArgumentList words)
     {
         switch (kind)
         {
-            case Kind.Text:
+            case SavedFieldKind.Text:
                 // Skip the field's index among the text fields.
                 Skip(fields, 1);
                 words.Add("TEXT").Add("WEIGHT").Add(fields.TakeDouble());
                 break;
-            case Kind.Tag:
+            case SavedFieldKind.Tag:
                 words.Add("TAG").AddIf((fields.TakeNumber() & CaseSensitive) != 0, "CASESENSITIVE");
                 if (fields.TakeString() is [not 0] separator)
                 {
@@ -90,13 +90,13 @@ internal static class RedisFieldReader
                 }
 
                 break;
-            case Kind.Numeric or Kind.Geo:
-                words.Add(kind == Kind.Geo ? "GEO" : "NUMERIC");
+            case SavedFieldKind.Numeric or SavedFieldKind.Geo:
+                words.Add(kind == SavedFieldKind.Geo ? "GEO" : "NUMERIC");
                 break;
-            case Kind.Vector:
+            case SavedFieldKind.Vector:
                 ReadVector(fields, words);
                 break;
-            case Kind.Shape:
+            case SavedFieldKind.Shape:
                 Skip(fields, fields.Version >= CoordinatesVersion ? 1 : 0);
                 words.Add("GEOSHAPE");
                 break;
@@ -109,10 +109,10 @@ internal static class RedisFieldReader
     {
         var version = fields.Version;
         Skip(fields, version >= VectorSizeVersion ? 1 : 0);
-        var algorithm = (Algorithm)fields.TakeNumber();
-        if (algorithm == Algorithm.Tiered)
+        var algorithm = (SavedVectorAlgorithm)fields.TakeNumber();
+        if (algorithm == SavedVectorAlgorithm.Tiered)
         {
-            algorithm = (Algorithm)fields.TakeNumber();
+            algorithm = (SavedVectorAlgorithm)fields.TakeNumber();
 
             // Skip the threshold at which the buffer is emptied.
             Skip(fields, 1);
@@ -126,11 +126,11 @@ internal static class RedisFieldReader
         words.Add("VECTOR");
         switch (algorithm)
         {
-            case Algorithm.Flat:
+            case SavedVectorAlgorithm.Flat:
                 Skip(fields, version < EpsilonVersion ? 2 : 0);
                 words.Add("FLAT");
                 break;
-            case Algorithm.Hnsw:
+            case SavedVectorAlgorithm.Hnsw:
                 Skip(fields, version < EpsilonVersion ? 1 : 0);
                 attributes.Add("M").Add(fields.TakeNumber()).Add("EF_CONSTRUCTION").Add(fields.TakeNumber()).Add("EF_RUNTIME").Add(fields.TakeNumber());
                 if (version >= EpsilonVersion && fields.TakeDouble() is > 0 and var epsilon)
@@ -141,7 +141,7 @@ internal static class RedisFieldReader
                 Skip(fields, version >= RerankVersion ? 1 : 0);
                 words.Add("HNSW");
                 break;
-            case Algorithm.Vamana:
+            case SavedVectorAlgorithm.Vamana:
                 // Skip the compression, the graph's sizes and the epsilon.
                 Skip(fields, 5);
                 fields.TakeDouble();

@@ -30,7 +30,7 @@ internal sealed record Pipeline(PipelineStage[] Stages, LoadStep[] LateLoads, Pi
 internal sealed record PipelineOutput(byte[]? Name, int Column);
 
 /// <summary>A pipeline stage: the steps applied to each row of <paramref name="Width"/> columns, and the operation that collects the rows.</summary>
-internal sealed record PipelineStage(RowStep[] Steps, StageEnd End, int Width);
+internal sealed record PipelineStage(RowStep[] Steps, PipelineStageTerminator End, int Width);
 
 /// <summary>An operation on one row.</summary>
 internal abstract record RowStep;
@@ -54,17 +54,17 @@ internal sealed record LoadFieldStep(int Column, FieldSource Source, bool IsSort
 internal sealed record LoadAllStep(int Column, HashSet<string> Excluded) : LoadStep(Column);
 
 /// <summary>The final operation of a stage, which collects its rows.</summary>
-internal abstract record StageEnd;
+internal abstract record PipelineStageTerminator;
 
 /// <summary>Ends a pipeline stage by applying SORTBY and LIMIT.</summary>
 /// <param name="Keys">The sort keys, which take precedence over rank and key.</param>
 /// <param name="Offset">The number of sorted rows to skip.</param>
 /// <param name="Count">The number of rows to keep after the offset; null for all.</param>
 /// <param name="IsNearest">Whether the sort picks KNN's k nearest rows across all shards; the other rows then do not count as matches.</param>
-internal sealed record SortStageEnd(SortColumn[] Keys, int Offset, int? Count, bool IsNearest = false) : StageEnd;
+internal sealed record SortStageTerminator(SortColumn[] Keys, int Offset, int? Count, bool IsNearest = false) : PipelineStageTerminator;
 
 /// <summary>One property of SORTBY.</summary>
 internal readonly record struct SortColumn(int Column, bool IsDescending);
 
 /// <summary>Ends a stage with GROUPBY. Each output row has the values of <paramref name="Columns"/>, then the reducers' results.</summary>
-internal sealed record GroupStageEnd(int[] Columns, Func<QueryBudget, Reducer>[] Reducers) : StageEnd;
+internal sealed record GroupStageTerminator(int[] Columns, Func<QueryBudget, Reducer>[] Reducers) : PipelineStageTerminator;

@@ -42,7 +42,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
 
         if (query.Nearest is { } nearest)
         {
-            EndStage(new SortStageEnd([], 0, nearest.Count, IsNearest: true));
+            EndStage(new SortStageTerminator([], 0, nearest.Count, IsNearest: true));
         }
 
         foreach (PipelineClause clause in clauses)
@@ -50,9 +50,9 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
             Add(clause);
         }
 
-        if (_steps.Count > 0 || _stages is not [.., { End: SortStageEnd }])
+        if (_steps.Count > 0 || _stages is not [.., { End: SortStageTerminator }])
         {
-            EndStage(new SortStageEnd([], 0, null));
+            EndStage(new SortStageTerminator([], 0, null));
         }
 
         SettleWidth();
@@ -85,7 +85,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
             case SortClause sort:
                 SortColumn[] keys = [.. (sort.Keys ?? []).Select(key =>
                     new SortColumn(Use(key.Property, $"Property `{key.Property}` not loaded nor in schema"), key.IsDescending))];
-                EndStage(new SortStageEnd(keys, sort.Offset, sort.Count ?? SortedRowsDefault));
+                EndStage(new SortStageTerminator(keys, sort.Offset, sort.Count ?? SortedRowsDefault));
                 break;
             case GroupClause group:
                 AddGroups(group);
@@ -96,7 +96,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
     private void AddGroups(GroupClause group)
     {
         int[] columns = [.. group.Properties.Select(name => Use(name, $"No such property `{name}`"))];
-        EndStage(new GroupStageEnd(columns, [.. group.Reducers.Select(reducer => ReducerParser.Parse(reducer.Function, reducer.Arguments, Use))]));
+        EndStage(new GroupStageTerminator(columns, [.. group.Reducers.Select(reducer => ReducerParser.Parse(reducer.Function, reducer.Arguments, Use))]));
         SettleWidth();
         _columns.Clear();
         (_isGrouped, _all, _width) = (true, null, Pipeline.FirstColumn);
@@ -157,7 +157,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         return load.Column;
     }
 
-    private void EndStage(StageEnd end)
+    private void EndStage(PipelineStageTerminator end)
     {
         _stages.Add(new PipelineStage([.. _steps], end, Width: 0));
         _steps.Clear();

@@ -54,11 +54,11 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
     /// <summary>Gives all states to <paramref name="visit"/>: group after group, and the values of each in ascending order.</summary>
     protected IEnumerable<WorkStep> VisitInOrder(Action<ReducerState> visit)
     {
-        budget.Take(2L * Unsafe.SizeOf<Sorted>() * _pairs.Count);
-        var order = new List<Sorted>(_pairs.Count);
+        budget.Take(2L * Unsafe.SizeOf<GroupValueSortKey>() * _pairs.Count);
+        var order = new List<GroupValueSortKey>(_pairs.Count);
         while (order.Count < _pairs.Count)
         {
-            order.Add(Sorted.Of(order.Count, StateOf(order.Count)));
+            order.Add(GroupValueSortKey.Of(order.Count, StateOf(order.Count)));
             if (budget.Meter.EndsStep(2))
             {
                 yield return default;
@@ -70,7 +70,7 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
             yield return step;
         }
 
-        foreach (Sorted sorted in order)
+        foreach (GroupValueSortKey sorted in order)
         {
             visit(StateOf(sorted.Pair));
             if (budget.Meter.EndsStep(4))
@@ -80,7 +80,7 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
         }
     }
 
-    private int Compare(Sorted left, Sorted right)
+    private int Compare(GroupValueSortKey left, GroupValueSortKey right)
     {
         int order = left.Group != right.Group ? left.Group.CompareTo(right.Group)
             : left.Kind != right.Kind ? (int)left.Kind - (int)right.Kind
@@ -96,9 +96,9 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
     }
 
     /// <summary>A group-value pair with a cached sort prefix (the number, or the text's first bytes), so that most comparisons need not fetch the value.</summary>
-    private readonly record struct Sorted(int Pair, int Group, ValueKind Kind, double Lead)
+    private readonly record struct GroupValueSortKey(int Pair, int Group, ValueKind Kind, double Lead)
     {
-        public static Sorted Of(int pair, in ReducerState state)
+        public static GroupValueSortKey Of(int pair, in ReducerState state)
         {
             const int ExactBytes = 6;
             Value value = state.First;
@@ -108,7 +108,7 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
                 lead = (lead * 256) + (i < value.Length ? value.Bytes[i] : 0);
             }
 
-            return new Sorted(pair, state.Group, value.Kind, lead);
+            return new GroupValueSortKey(pair, state.Group, value.Kind, lead);
         }
     }
 }

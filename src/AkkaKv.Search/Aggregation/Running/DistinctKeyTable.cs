@@ -13,7 +13,7 @@ internal sealed class DistinctKeyTable(QueryBudget budget)
     private const int BlockBytesMax = 64 * 1024;
 
     // Slot n has key n, and the head of bucket n.
-    private readonly ChunkList<Slot> _slots = new(budget);
+    private readonly ChunkList<DistinctKeySlot> _slots = new(budget);
     private byte[] _block = [];
     private int _blockUsed;
 
@@ -65,7 +65,7 @@ internal sealed class DistinctKeyTable(QueryBudget budget)
         }
 
         key.CopyTo(_block.AsSpan(_blockUsed));
-        _slots.Add(new Slot { Block = _block, Start = _blockUsed, Length = key.Length, Hash = hash, Head = None });
+        _slots.Add(new DistinctKeySlot { Block = _block, Start = _blockUsed, Length = key.Length, Hash = hash, Head = None });
         _blockUsed += key.Length;
     }
 
@@ -88,7 +88,7 @@ internal sealed class DistinctKeyTable(QueryBudget budget)
         head = number;
     }
 
-    private struct Slot
+    private struct DistinctKeySlot
     {
         public byte[] Block;
         public int Start;

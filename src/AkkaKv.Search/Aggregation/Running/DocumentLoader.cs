@@ -22,7 +22,7 @@ internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long 
     {
         (_document, _isOpen) = (match.Document, null);
         Value[] row = evaluation.Row;
-        row[Pipeline.RankColumn] = Value.Of(pipeline.Stages[0].End is SortStageEnd { IsNearest: true } ? match.Distances[0] : 0);
+        row[Pipeline.RankColumn] = Value.Of(pipeline.Stages[0].End is SortStageTerminator { IsNearest: true } ? match.Distances[0] : 0);
         row[Pipeline.KeyColumn] = evaluation.Texts.Copy(index.Documents.KeyOf(match.Document));
         meter.AddBytes(row[Pipeline.KeyColumn].Length);
         for (int i = 0; i < pipeline.Distances; i++)

@@ -6,7 +6,7 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Running;
 
 /// <summary>Executes GROUPBY. Groups are numbered, and each reducer keeps its states by group number. A shard's partial result has the groups' keys first, then the states.</summary>
-internal sealed class Grouper(GroupStageEnd grouping, QueryBudget budget) : RowCollector
+internal sealed class Grouper(GroupStageTerminator grouping, QueryBudget budget) : RowCollector
 {
     // The fixed cost of a group lookup, in addition to its key's bytes.
     private const int LookupBytes = 256;
@@ -55,7 +55,7 @@ internal sealed class Grouper(GroupStageEnd grouping, QueryBudget budget) : RowC
         while (TryAdvance(evaluation.Row));
     }
 
-    public override IEnumerable<WorkStep> Export(RecordWriter part)
+    public override IEnumerable<WorkStep> Export(ShardRecordWriter part)
     {
         for (int group = 0; group < _groups.Count; group++)
         {

@@ -37,7 +37,7 @@ internal sealed class PipelineRun
     /// <summary>A fingerprint of a pipeline, which distinguishes the partial results of different pipelines.</summary>
     public static ulong ShapeOf(Pipeline pipeline) =>
         (PartVersion << 48) | ((ulong)pipeline.Stages[0].Width << 32)
-        | (pipeline.Stages[0].End is GroupStageEnd grouping ? ((ulong)grouping.Columns.Length << 16) | ((ulong)grouping.Reducers.Length + 1) : 0);
+        | (pipeline.Stages[0].End is GroupStageTerminator grouping ? ((ulong)grouping.Columns.Length << 16) | ((ulong)grouping.Reducers.Length + 1) : 0);
 
     /// <summary>Runs the first stage on the matches of an index. Each document is read when it matches, so its row has the content that matched.</summary>
     public IEnumerable<WorkStep> Collect(SearchIndex index, Query query, QueryScope scope, Scorer scorer)
@@ -68,7 +68,7 @@ internal sealed class PipelineRun
 
     public IEnumerable<WorkStep> Export(IBufferWriter<byte> output)
     {
-        var part = new RecordWriter(output, ShapeOf(_pipeline), _budget.Meter);
+        var part = new ShardRecordWriter(output, ShapeOf(_pipeline), _budget.Meter);
         foreach (WorkStep step in _collector.Export(part))
         {
             yield return step;
@@ -78,7 +78,7 @@ internal sealed class PipelineRun
     }
 
     public IEnumerable<WorkStep> Import(ReadOnlyMemory<byte> part) =>
-        RecordImport.Read(part, ShapeOf(_pipeline), _collector, _pipeline.Stages[0].Width, _budget.Meter);
+        ShardRecordReader.Read(part, ShapeOf(_pipeline), _collector, _pipeline.Stages[0].Width, _budget.Meter);
 
     /// <summary>Runs the stages after the first.</summary>
     public IEnumerable<WorkStep> Finish()
@@ -118,7 +118,7 @@ internal sealed class PipelineRun
     }
 
     private RowCollector CollectorOf(PipelineStage stage) =>
-        stage.End is GroupStageEnd grouping ? new Grouper(grouping, _budget) : new RowSorter((SortStageEnd)stage.End, stage.Width, _budget);
+        stage.End is GroupStageTerminator grouping ? new Grouper(grouping, _budget) : new RowSorter((SortStageTerminator)stage.End, stage.Width, _budget);
 
     /// <summary>Applies a stage's steps to the current row. Returns false if a step dropped the row.</summary>
     private bool Process(PipelineStage stage, DocumentLoader? loader)

@@ -10,7 +10,7 @@ internal sealed class RowSorter : RowCollector
 {
     private const double ExactMax = 1L << 53;
 
-    private readonly SortStageEnd _sorting;
+    private readonly SortStageTerminator _sorting;
     private readonly QueryBudget _budget;
     private readonly long _keptMax;
     private readonly ValueWriter _encoded = new();
@@ -22,7 +22,7 @@ internal sealed class RowSorter : RowCollector
     private long _offered;
     private bool _isSorted = true;
 
-    public RowSorter(SortStageEnd sorting, int width, QueryBudget budget)
+    public RowSorter(SortStageTerminator sorting, int width, QueryBudget budget)
     {
         (_sorting, _budget, _scratch) = (sorting, budget, new Value[width]);
         _keptMax = (long)sorting.Offset + sorting.Count ?? long.MaxValue;
@@ -44,7 +44,7 @@ internal sealed class RowSorter : RowCollector
 
     public override void Add(RowEvaluation evaluation) => Keep(evaluation.Row);
 
-    public override IEnumerable<WorkStep> Export(RecordWriter part)
+    public override IEnumerable<WorkStep> Export(ShardRecordWriter part)
     {
         part.Record.Encode(Value.Of(_offered));
         part.EndRecord();

@@ -20,10 +20,10 @@ internal sealed unsafe class NameTable<TValue>
         *root = default;
         _heap = heap;
         _table = new HashTable(root, heap, hasher);
-        Ids = new IdPages(heap);
+        Ids = new PagedIdAllocator(heap);
     }
 
-    public IdPages Ids { get; }
+    public PagedIdAllocator Ids { get; }
 
     /// <summary>The value stored under an id, which must be in use.</summary>
     public ref TValue this[int id] => ref *(TValue*)(new EntryBlock(Ids[id]).ValueAddress + sizeof(int));

@@ -32,8 +32,8 @@ internal abstract class Condition(MatchContext context, double weight)
 
     public static Condition Of(QueryNode node, MatchContext context) => node switch
     {
-        AllNode => new AllCondition(context, node.Weight),
-        NothingNode => new OrCondition(context, node.Weight, []),
+        MatchAllNode => new MatchAllCondition(context, node.Weight),
+        MatchNothingNode => new OrCondition(context, node.Weight, []),
         AndNode and => new AndCondition(context, and, [.. and.Children.Select(child => Of(child, context))]),
         OrNode or => new OrCondition(context, node.Weight, [.. or.Children.Select(child => Of(child, context))]),
         NotNode not => new NotCondition(context, Of(not.Child, context)),
@@ -43,7 +43,7 @@ internal abstract class Condition(MatchContext context, double weight)
         RangeNode range => new RangeCondition(context, range),
         CircleNode circle => new CircleCondition(context, circle),
         VectorRangeNode range => new VectorRangeCondition(context, range),
-        MissingNode missing => new MissingCondition(context, missing),
+        MissingFieldNode missing => new MissingFieldCondition(context, missing),
         KeysNode keys => new KeysCondition(context, keys),
         _ => throw new ArgumentException($"{node.GetType().Name} cannot be matched.", nameof(node)),
     };

@@ -3,7 +3,7 @@ using AkkaKv.Search.Queries;
 
 namespace AkkaKv.Search.Matching.Conditions;
 
-internal sealed class AllCondition(MatchContext context, double weight) : Condition(context, weight)
+internal sealed class MatchAllCondition(MatchContext context, double weight) : Condition(context, weight)
 {
     public override double Score() => Context.Scoring.OfTerm(Weight, 1, 1, Context.Record);
 
@@ -128,7 +128,7 @@ internal sealed class OrCondition(MatchContext context, double weight, Condition
 {
     private const int NeededTermsMax = 8;
 
-    private readonly AlternativeIndex? _index = children.Length >= AlternativeIndex.AlternativesMin ? new AlternativeIndex(children) : null;
+    private readonly OrBranchTermIndex? _index = children.Length >= OrBranchTermIndex.AlternativesMin ? new OrBranchTermIndex(children) : null;
 
     public override IReadOnlyList<byte[]>? NeededTerms { get; } =
         children.Sum(child => child.NeededTerms?.Count ?? NeededTermsMax + 1) <= NeededTermsMax ? [.. children.SelectMany(child => child.NeededTerms!)] : null;

@@ -74,7 +74,7 @@ internal sealed class TagCondition(MatchContext context, TagField field, byte[] 
     }
 }
 
-internal sealed class MissingCondition(MatchContext context, MissingNode node)
+internal sealed class MissingFieldCondition(MatchContext context, MissingFieldNode node)
     : TermCondition(context, node.Weight, TermName.Of(TermKind.Missing, node.Field.Number, default))
 {
     public override IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit) => [];

@@ -52,7 +52,7 @@ internal sealed class CircleCondition(MatchContext context, CircleNode node) : N
 
     public override IEnumerable<WorkStep> Plan(long limit)
     {
-        Candidates = CandidateSource.Union(GeoCover.Around(_center, node.RadiusMeters).ConvertAll(cell => Between(cell.FirstScore, cell.EndScore - 1)));
+        Candidates = CandidateSource.Union(GeoCellCovering.Around(_center, node.RadiusMeters).ConvertAll(cell => Between(cell.FirstScore, cell.EndScore - 1)));
         return [];
     }
 

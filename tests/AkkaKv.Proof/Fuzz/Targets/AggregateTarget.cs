@@ -84,19 +84,19 @@ internal sealed class AggregateTarget : IFuzzTarget
             throw new FuzzFindingException("the merged part differs from the answer");
         }
 
-        if (part.WrittenCount <= 2 * RecordWriter.HeaderBytes)
+        if (part.WrittenCount <= 2 * ShardRecordWriter.HeaderBytes)
         {
             return;
         }
 
-        byte[] records = part.WrittenSpan[RecordWriter.HeaderBytes..^RecordWriter.HeaderBytes].ToArray();
+        byte[] records = part.WrittenSpan[ShardRecordWriter.HeaderBytes..^ShardRecordWriter.HeaderBytes].ToArray();
         for (int i = end + 1, position = 0; i + 1 < input.Length; i += 2)
         {
             records[position = (position + input[i]) % records.Length] = input[i + 1];
         }
 
         var changed = new ArrayBufferWriter<byte>();
-        var writer = new RecordWriter(changed, PipelineRun.ShapeOf(Parse().Pipeline), new StepMeter());
+        var writer = new ShardRecordWriter(changed, PipelineRun.ShapeOf(Parse().Pipeline), new StepMeter());
         writer.Record.Append(records);
         writer.End();
         ReplyOf(scope => Parse().Merge([part.WrittenMemory, changed.WrittenMemory], scope));

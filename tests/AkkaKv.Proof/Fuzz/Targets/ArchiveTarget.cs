@@ -64,5 +64,5 @@ internal sealed class ArchiveTarget : IFuzzTarget
     {
     }
 
-    private static Manifest Read(byte[] bytes) => ManifestJson.Read<Manifest>("manifest", bytes, ListKinds.IsValid);
+    private static Manifest Read(byte[] bytes) => ManifestJson.Read<Manifest>("manifest", bytes, ManifestListTypes.IsValid);
 }

@@ -26,8 +26,8 @@ internal sealed class DumpTarget : IFuzzTarget
     /// <inheritdoc/>
     public byte[] Generate(Random random)
     {
-        using Store store = Samples.Store(random);
-        IReadOnlyList<byte[]> payloads = Samples.Payloads(store, random.Next(2) == 0);
+        using Store store = SampleStores.Store(random);
+        IReadOnlyList<byte[]> payloads = SampleStores.Payloads(store, random.Next(2) == 0);
         return payloads[random.Next(payloads.Count)];
     }
 

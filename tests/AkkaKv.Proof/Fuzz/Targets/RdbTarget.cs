@@ -24,8 +24,8 @@ internal sealed class RdbTarget : IFuzzTarget
     /// <inheritdoc/>
     public byte[] Generate(Random random)
     {
-        using Store store = Samples.Store(random);
-        return Samples.Rdb(store);
+        using Store store = SampleStores.Store(random);
+        return SampleStores.Rdb(store);
     }
 
     /// <inheritdoc/>
@@ -75,7 +75,7 @@ internal sealed class RdbTarget : IFuzzTarget
         {
             return null;
         }
-        again = Samples.Rdb(store);
+        again = SampleStores.Rdb(store);
         return DataDigest.Of(store);
     }
 }

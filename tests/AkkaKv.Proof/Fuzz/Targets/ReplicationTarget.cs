@@ -57,9 +57,9 @@ internal sealed class ReplicationTarget : IFuzzTarget
         var outbox = new List<UpstreamEffect>();
         var seen = new StringBuilder();
         var loaded = new StringBuilder();
-        link.Step(0, UpstreamInput.Start.Instance, outbox);
-        link.Step(0, new UpstreamInput.Position(ReplicationId.Parse(Id), 420), outbox);
-        link.Step(0, UpstreamInput.Connected.Instance, outbox);
+        link.Step(0, UpstreamInput.StartReplicating.Instance, outbox);
+        link.Step(0, new UpstreamInput.ReplicationPositionReported(ReplicationId.Parse(Id), 420), outbox);
+        link.Step(0, UpstreamInput.ConnectedToMaster.Instance, outbox);
         outbox.Clear();
         int at = 0;
         for (int end = Math.Min(piece, input.Length); at < input.Length; end = Math.Min(end + piece, input.Length))
@@ -97,11 +97,11 @@ internal sealed class ReplicationTarget : IFuzzTarget
     {
         foreach (UpstreamEffect effect in outbox)
         {
-            if (effect is UpstreamEffect.Load load)
+            if (effect is UpstreamEffect.LoadSnapshotBytes load)
             {
                 loaded.Append(Encoding.Latin1.GetString(load.Bytes.Span));
             }
-            else if (effect is UpstreamEffect.Send send)
+            else if (effect is UpstreamEffect.SendBytesToMaster send)
             {
                 seen.Append("send ").AppendLine(Encoding.Latin1.GetString(send.Bytes.Span));
             }

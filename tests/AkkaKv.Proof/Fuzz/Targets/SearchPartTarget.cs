@@ -37,7 +37,7 @@ internal sealed class SearchPartTarget : IFuzzTarget
         var input = new ArrayBufferWriter<byte>();
         input.Write(Encoding.Latin1.GetBytes($"{Queries[random.Next(Queries.Length)]} {string.Join(' ', random.GetItems(Options, 1 + random.Next(3)))}\n"));
         List<ResultRow> rows = [.. Enumerable.Range(0, random.Next(4)).Select(_ => RandomRow(random))];
-        Finish(SearchShardParts.Write(input, rows.Count + random.Next(3), rows));
+        Finish(SearchPartialResults.Write(input, rows.Count + random.Next(3), rows));
         return input.WrittenSpan.ToArray();
     }
 

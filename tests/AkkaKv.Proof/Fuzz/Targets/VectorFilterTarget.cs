@@ -34,7 +34,7 @@ internal sealed class VectorFilterTarget : IFuzzTarget
         int split = input.AsSpan().IndexOf((byte)'\n');
         byte[] filter = split < 0 ? input : input[..split];
         byte[] attributes = input[(split + 1)..];
-        if (_program.Compile(filter, out int errorAt) != FilterProblem.None)
+        if (_program.Compile(filter, out int errorAt) != FilterCompileError.None)
         {
             if (errorAt < 0 || errorAt > filter.Length)
             {
@@ -46,13 +46,13 @@ internal sealed class VectorFilterTarget : IFuzzTarget
 
         _evaluator.Begin(elements: 2);
         bool matches = _evaluator.Accepts(attributes);
-        FilterProblem problem = _program.Compile([.. "!("u8, .. filter, .. ")"u8], out _);
-        if (problem == FilterProblem.Syntax)
+        FilterCompileError problem = _program.Compile([.. "!("u8, .. filter, .. ")"u8], out _);
+        if (problem == FilterCompileError.Syntax)
         {
             throw new FuzzFindingException("a filter cannot be negated");
         }
 
-        if (problem == FilterProblem.None && _evaluator.Accepts(attributes) && matches)
+        if (problem == FilterCompileError.None && _evaluator.Accepts(attributes) && matches)
         {
             throw new FuzzFindingException("a filter and its negation are both true");
         }

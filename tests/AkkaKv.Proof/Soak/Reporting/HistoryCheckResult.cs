@@ -24,20 +24,20 @@ internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, 
         int acknowledged = 0, lost = 0, stretches = 0, undecided = 0;
         foreach (string key in WorkloadPlan.Collections)
         {
-            AddsCheckResult account = AcknowledgedAdds.Account(key, byKey[key], final.Collections[key], replaced);
+            AddsCheckResult account = AcknowledgedAddsChecker.Account(key, byKey[key], final.Collections[key], replaced);
             acknowledged += account.Acknowledged;
             lost += account.LostAsAllowed;
             violations.AddRange(account.Violations);
         }
-        AddsCheckResult safe = AcknowledgedAdds.Account(WorkloadPlan.SafeList, byKey[WorkloadPlan.SafeList], final.Collections[WorkloadPlan.SafeList], []);
+        AddsCheckResult safe = AcknowledgedAddsChecker.Account(WorkloadPlan.SafeList, byKey[WorkloadPlan.SafeList], final.Collections[WorkloadPlan.SafeList], []);
         violations.AddRange(safe.Violations);
         foreach (string key in WorkloadPlan.Counters)
         {
-            violations.AddRange(CounterTotals.Violations(key, byKey[key], final.Counters[key], replaced));
+            violations.AddRange(CounterTotalsChecker.Violations(key, byKey[key], final.Counters[key], replaced));
             violations.AddRange(MonotonicReads.Violations(key, byKey[key], replaced));
         }
-        violations.AddRange(QueueElements.Violations(WorkloadPlan.Queue, byKey[WorkloadPlan.Queue], final.Collections[WorkloadPlan.Queue], replaced));
-        violations.AddRange(DeletedKeys.Violations(
+        violations.AddRange(QueueElementsChecker.Violations(WorkloadPlan.Queue, byKey[WorkloadPlan.Queue], final.Collections[WorkloadPlan.Queue], replaced));
+        violations.AddRange(DeletedKeysChecker.Violations(
             operations.Where(operation => operation.Key.StartsWith(WorkloadPlan.DeletePrefix, StringComparison.Ordinal)), final.NotDeleted, replaced));
         foreach (string key in WorkloadPlan.Registers.Concat(WorkloadPlan.Counters))
         {

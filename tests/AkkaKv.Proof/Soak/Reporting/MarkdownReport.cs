@@ -40,8 +40,8 @@ internal static class MarkdownReport
             .Append(options.Links ? "proxies between all of them" : "no proxies").Append(".\n\n");
         (string Name, string Value)[] figures =
         [
-            ("operations", $"{result.Operations.Count} ({Count(Outcome.Acknowledged)} acknowledged, {Count(Outcome.Refused)} refused, "
-                + $"{Count(Outcome.Unknown)} of unknown outcome)"),
+            ("operations", $"{result.Operations.Count} ({Count(OperationOutcome.Acknowledged)} acknowledged, {Count(OperationOutcome.Refused)} refused, "
+                + $"{Count(OperationOutcome.Unknown)} of unknown outcome)"),
             ("faults", $"{result.Faults}"),
             ("failovers", $"{result.Failovers}"),
             ("worst unavailability", result.Gaps.Count == 0 ? "nothing was written" : $"{result.Gaps[0].Ms} ms"),
@@ -64,7 +64,7 @@ internal static class MarkdownReport
 
         return text.ToString();
 
-        int Count(Outcome outcome) => result.Operations.Count(operation => operation.Outcome == outcome);
+        int Count(OperationOutcome outcome) => result.Operations.Count(operation => operation.Outcome == outcome);
     }
 
     private static IEnumerable<(string Name, string Value)> Examined(HistoryCheckResult? examination, bool isAsynchronous)

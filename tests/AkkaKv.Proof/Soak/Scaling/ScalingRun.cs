@@ -35,7 +35,7 @@ internal static class ScalingRun
             node.Start();
         }
 
-        var router = new FixedRoute(WorkloadPlan.RouterRoute, topology.Router.Port);
+        var router = new FixedPortRoute(WorkloadPlan.RouterRoute, topology.Router.Port);
         OwnCountersWorkload[] counters = [.. Enumerable.Range(0, CountingClients).Select(number => new OwnCountersWorkload($"{number}"))];
         IWorkload[] workloads =
         [

@@ -36,7 +36,7 @@ internal sealed class History(RunClock clock)
         lock (_gate)
         {
             _operations.Add(operation);
-            if (operation.Kind == OperationKind.Read || operation.Outcome != Outcome.Acknowledged)
+            if (operation.Kind == OperationKind.Read || operation.Outcome != OperationOutcome.Acknowledged)
             {
                 return;
             }

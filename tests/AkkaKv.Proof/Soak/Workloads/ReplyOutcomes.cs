@@ -17,8 +17,8 @@ internal static class ReplyOutcomes
     public static string ErrorKind(RespValue reply) => reply.IsError ? reply.Text.Split(' ')[0] : "";
 
     /// <summary>Classifies a reply as acknowledged, refused, or of unknown outcome.</summary>
-    public static Outcome OutcomeOf(RespValue reply) =>
-        !reply.IsError ? Outcome.Acknowledged
-        : Refusals.Contains(ErrorKind(reply)) && !reply.Text.StartsWith(Executed, StringComparison.Ordinal) ? Outcome.Refused
-        : Outcome.Unknown;
+    public static OperationOutcome OutcomeOf(RespValue reply) =>
+        !reply.IsError ? OperationOutcome.Acknowledged
+        : Refusals.Contains(ErrorKind(reply)) && !reply.Text.StartsWith(Executed, StringComparison.Ordinal) ? OperationOutcome.Refused
+        : OperationOutcome.Unknown;
 }

@@ -10,7 +10,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Proof.Soak.Workloads;
 
 /// <summary>A route that always leads to the same port: the router, or one data node.</summary>
-internal sealed class FixedRoute(string name, int port) : IRoute
+internal sealed class FixedPortRoute(string name, int port) : IClientRoute
 {
     /// <inheritdoc/>
     public string Name => name;
@@ -20,7 +20,7 @@ internal sealed class FixedRoute(string name, int port) : IRoute
 }
 
 /// <summary>Asks the sentinels, one after the other, who is master, as clients with sentinel support do.</summary>
-internal sealed class SentinelRoute(ProofTopology topology) : IRoute
+internal sealed class SentinelRoute(ProofTopology topology) : IClientRoute
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 

@@ -17,7 +17,7 @@ namespace AkkaKv.Proof.Soak.Workloads;
 /// <param name="history">Records the outcome of each operation.</param>
 /// <param name="paceMs">Mean time between two operations in milliseconds.</param>
 /// <param name="random">The random source for the client's operations and pauses.</param>
-internal sealed class WorkloadClient(IRoute route, IWorkload workload, History history, int paceMs, Random random) : IDisposable
+internal sealed class WorkloadClient(IClientRoute route, IWorkload workload, History history, int paceMs, Random random) : IDisposable
 {
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan ConnectPatience = TimeSpan.FromSeconds(2);
@@ -58,27 +58,27 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
     {
         long from = history.Clock.NowUs;
         var replies = new RespValue[requests.Length];
-        Outcome outcome = Outcome.Acknowledged;
-        for (int i = 0; i < requests.Length && outcome == Outcome.Acknowledged; i++)
+        OperationOutcome outcome = OperationOutcome.Acknowledged;
+        for (int i = 0; i < requests.Length && outcome == OperationOutcome.Acknowledged; i++)
         {
             RespValue? reply = await AskAsync(requests[i]);
             replies[i] = reply ?? RespValue.Null;
-            outcome = reply is null ? Outcome.Unknown : ReplyOutcomes.OutcomeOf(reply);
+            outcome = reply is null ? OperationOutcome.Unknown : ReplyOutcomes.OutcomeOf(reply);
             // A refusal of the second request does not undo the first.
-            if (i > 0 && outcome == Outcome.Refused)
+            if (i > 0 && outcome == OperationOutcome.Refused)
             {
-                outcome = Outcome.Unknown;
+                outcome = OperationOutcome.Unknown;
             }
         }
-        if (outcome == Outcome.Acknowledged && confirm is not null && !confirm(replies))
+        if (outcome == OperationOutcome.Acknowledged && confirm is not null && !confirm(replies))
         {
-            outcome = Outcome.Unknown;
+            outcome = OperationOutcome.Unknown;
         }
 
-        RespValue first = answer is null || outcome != Outcome.Acknowledged ? replies[0] : answer(replies[0]);
+        RespValue first = answer is null || outcome != OperationOutcome.Acknowledged ? replies[0] : answer(replies[0]);
         string? noted = value ?? (first.IsNull || first.IsError ? null : first.Text);
         history.Add(new Operation(Connection, key, kind, kind == OperationKind.Delete ? null : noted, from, history.Clock.NowUs, outcome), route.Name);
-        return outcome == Outcome.Acknowledged ? replies[0] : null;
+        return outcome == OperationOutcome.Acknowledged ? replies[0] : null;
     }
 
     /// <summary>Records whether a session guarantee held, and if not, what happened.</summary>

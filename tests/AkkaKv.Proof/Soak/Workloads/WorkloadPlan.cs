@@ -31,9 +31,9 @@ internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
     /// <summary>All clients of a run.</summary>
     public IEnumerable<WorkloadClient> Clients(History history, int paceMs, int seed)
     {
-        var router = new FixedRoute(RouterRoute, topology.Router.Port);
+        var router = new FixedPortRoute(RouterRoute, topology.Router.Port);
         var sentinels = new SentinelRoute(topology);
-        var clients = new List<(IRoute Route, IWorkload Workload)>
+        var clients = new List<(IClientRoute Route, IWorkload Workload)>
         {
             (router, new AddWorkload("RPUSH", Collections[0], "a", 0)),
             (router, new AddWorkload("RPUSH", Collections[0], "b", 0)),
@@ -43,20 +43,20 @@ internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
             (sentinels, new AddWorkload("RPUSH", SafeList, "f", replicas)),
             (router, new DeleteWorkload(DeletePrefix)),
         };
-        foreach (IRoute route in (IRoute[])[router, sentinels])
+        foreach (IClientRoute route in (IClientRoute[])[router, sentinels])
         {
             clients.AddRange(OfRoute(route, replicas).Select(workload => (route, workload)));
         }
 
         clients.AddRange(topology.DataNodes.Select(node =>
-            ((IRoute)new FixedRoute(node.Name, node.Port + topology.ClientOffset), (IWorkload)new ReadWorkload(Counters[0]))));
+            ((IClientRoute)new FixedPortRoute(node.Name, node.Port + topology.ClientOffset), (IWorkload)new ReadWorkload(Counters[0]))));
         return clients.Select((client, i) => new WorkloadClient(client.Route, client.Workload, history, paceMs, new Random((seed * 1000) + i)));
     }
 
     /// <summary>The workloads that run on every route to the master.</summary>
     /// <param name="route">The route by which the clients reach the master.</param>
     /// <param name="replicas">How many replicas must have the elements before a scan.</param>
-    public static IEnumerable<IWorkload> OfRoute(IRoute route, int replicas) =>
+    public static IEnumerable<IWorkload> OfRoute(IClientRoute route, int replicas) =>
     [
         new CounterWorkload($"counter:{route.Name}"),
         new CounterWorkload($"counter:{route.Name}"),

@@ -58,7 +58,7 @@ public sealed class ArchiveCrashTests(ITestOutputHelper output) : ArchiveTest(ou
                 {
                     if (random.Next(12) == 0)
                     {
-                        await StoreTasks.SettleAsync(source.RebaseAsync(random.Next(8) / 7));
+                        await ConcurrentStoreCalls.SettleAsync(source.RebaseAsync(random.Next(8) / 7));
                     }
 
                     if (random.Next(20) == 0)

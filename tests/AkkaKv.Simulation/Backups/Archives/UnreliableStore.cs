@@ -25,7 +25,7 @@ internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : 
     public async Task<IDownload?> OpenAsync(string name, long offset, CancellationToken stop)
     {
         await DisturbAsync();
-        return await store.OpenAsync(name, offset, stop) is { } download ? new Download(this, download) : null;
+        return await store.OpenAsync(name, offset, stop) is { } download ? new UnreliableDownload(this, download) : null;
     }
 
     public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken stop) => store.DeleteAsync(names, stop);
@@ -54,7 +54,7 @@ internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : 
         }
     }
 
-    private sealed class Download(UnreliableStore store, IDownload download) : IDownload
+    private sealed class UnreliableDownload(UnreliableStore store, IDownload download) : IDownload
     {
         public long Length => download.Length;
 

@@ -27,7 +27,7 @@ internal sealed record BackupPlan
 
     public required ArchiveOptions Archive { get; init; }
 
-    /// <inheritdoc cref="ScratchClient"/>
+    /// <inheritdoc cref="FlushAndSwapClient"/>
     public bool HasScratchClient { get; init; }
 
     /// <summary>The copy ends with <c>--promote</c> during faults, instead of a cutover.</summary>

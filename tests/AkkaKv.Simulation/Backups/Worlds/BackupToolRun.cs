@@ -14,7 +14,7 @@ internal abstract class BackupToolRun
 
     private const long RestartDelayMaxMs = 1_500;
 
-    private readonly ScratchClient _scratch;
+    private readonly FlushAndSwapClient _scratch;
 
     protected BackupToolRun(ClusterWorld source, BackupPlan plan, LossBudget budget)
     {
@@ -22,7 +22,7 @@ internal abstract class BackupToolRun
         Tool = new ToolHost(source, Random.Fork());
         Faults = new ToolFaults(Tool, plan.Faults, new FaultContext(source, Random.Fork(), budget, Random.Pick(1_500, 12_000)));
         Ledger = new LedgerWorkload(source, Random.Fork());
-        _scratch = new ScratchClient(source, Random.Fork());
+        _scratch = new FlushAndSwapClient(source, Random.Fork());
     }
 
     public BackupPlan Plan { get; }
@@ -76,7 +76,7 @@ internal abstract class BackupToolRun
     public abstract void Finish();
 
     /// <summary>The address of a router or of a data node that the operator has not removed.</summary>
-    protected ServerAccess DrawAccess(ClusterWorld cluster) =>
+    protected ServerConnectionOptions DrawAccess(ClusterWorld cluster) =>
         ToolHost.AccessTo(Random.Pick([.. Random.Chance(0.5) && !HasForeignNode ? cluster.DataHosts : cluster.Hosts.Where(host => host.HasRouter)]));
 
     /// <summary>Starts a job again and again, as a service manager would, until <paramref name="isDone"/> accepts a process that has ended.</summary>

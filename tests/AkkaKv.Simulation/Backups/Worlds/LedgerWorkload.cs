@@ -12,7 +12,7 @@ internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom rando
     private const int Clients = 2;
     private const long TimeoutMs = 1_000;
 
-    private readonly List<Entry> _entries = [];
+    private readonly List<LedgerWrite> _entries = [];
 
     public bool IsPaused { get; set; }
 
@@ -57,7 +57,7 @@ internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom rando
             Forbid("order", safe[false].Where(entry => entry.AcknowledgedUs <= last.SentUs), $"has {last}, but lacks");
         }
 
-        void Forbid(string checker, IEnumerable<Entry> entries, string problem)
+        void Forbid(string checker, IEnumerable<LedgerWrite> entries, string problem)
         {
             if (entries.ToList() is [var first, ..] all)
             {
@@ -80,7 +80,7 @@ internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom rando
         }
 
         var list = (int)random.Between(0, Lists - 1);
-        var entry = new Entry(_entries.Count, KeyOf(list), source.Queue.NowUs);
+        var entry = new LedgerWrite(_entries.Count, KeyOf(list), source.Queue.NowUs);
         _entries.Add(entry);
         link.Send([Select(list), ["RPUSH", entry.Key, $"{entry.Number}"]], TimeoutMs, (replies, _) =>
         {
@@ -93,7 +93,7 @@ internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom rando
         });
     });
 
-    private sealed record Entry(int Number, string Key, long SentUs)
+    private sealed record LedgerWrite(int Number, string Key, long SentUs)
     {
         public long? AcknowledgedUs { get; set; }
     }

@@ -43,7 +43,7 @@ internal sealed class KeyGroup : ICheckedKeys
     public void Check(IEnumerable<RequestResult> answers)
     {
         // A router repeats a read at the next master, which may have a later write of the pipeline whose reply was lost.
-        foreach (var answer in answers.OrderBy(answer => answer.Outcome != Outcome.Unknown))
+        foreach (var answer in answers.OrderBy(answer => answer.Outcome != RequestOutcome.Unknown))
         {
             CheckPart(answer, answer.Request, answer.Reply);
         }
@@ -52,22 +52,22 @@ internal sealed class KeyGroup : ICheckedKeys
     /// <summary>Checks this group's part of a request; <paramref name="expected"/> is null if the reply says nothing about the part.</summary>
     public void CheckPart(RequestResult answer, Request part, RespValue? expected)
     {
-        if (IsUnchecked || (answer.Outcome != Outcome.Executed && !part.IsWrite))
+        if (IsUnchecked || (answer.Outcome != RequestOutcome.Executed && !part.IsWrite))
         {
             return;
         }
 
-        if (answer.Outcome != Outcome.Refused)
+        if (answer.Outcome != RequestOutcome.Refused)
         {
             Take(new HistoryStep(part, expected, answer, _context.MayHaveLostSince(_lastSeenMs)));
         }
 
-        if (answer.Outcome == Outcome.Executed)
+        if (answer.Outcome == RequestOutcome.Executed)
         {
             _lastSeenMs = answer.SentMs;
         }
 
-        _unknown += answer.Outcome == Outcome.Unknown ? 1 : 0;
+        _unknown += answer.Outcome == RequestOutcome.Unknown ? 1 : 0;
         _recent.Enqueue(answer);
         if (_recent.Count > ShownRequests)
         {
@@ -90,7 +90,7 @@ internal sealed class KeyGroup : ICheckedKeys
     private void Take(HistoryStep step)
     {
         _steps.Add(step);
-        if (_states?.TryTake(step) ?? (step.Answer.Outcome == Outcome.Executed && step.IsExplainedBy(_engine.Run(step.Request))))
+        if (_states?.TryTake(step) ?? (step.Answer.Outcome == RequestOutcome.Executed && step.IsExplainedBy(_engine.Run(step.Request))))
         {
             return;
         }
@@ -118,7 +118,7 @@ internal sealed class KeyGroup : ICheckedKeys
 
     private InvariantViolation Violation(PossibleStates states, HistoryStep step)
     {
-        var possible = states.RepliesTo(step).Select(Replies.Show).Distinct().ToList();
+        var possible = states.RepliesTo(step).Select(ReplyClassifier.Show).Distinct().ToList();
         var shown = string.Join(" or ", possible.Take(ShownReplies)) + (possible.Count > ShownReplies ? $" or {possible.Count - ShownReplies} others" : "");
         return new InvariantViolation(
             step.Expected is { IsError: true } ? "errors" : "keys",

@@ -9,7 +9,7 @@ namespace AkkaKv.Simulation.Workloads.Reference;
 /// <param name="MayGoBack">Whether the key group may have returned to an earlier state before this request.</param>
 internal sealed record HistoryStep(Request Request, RespValue? Expected, RequestResult Answer, bool MayGoBack)
 {
-    public bool IsExplainedBy(RespValue reply) => Expected is null || Replies.AreSame(Request.Name, reply, Expected);
+    public bool IsExplainedBy(RespValue reply) => Expected is null || ReplyClassifier.AreSame(Request.Name, reply, Expected);
 }
 
 /// <summary>The states of a group that explain all replies so far.</summary>
@@ -33,7 +33,7 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
     /// <summary>Applies the next request of the history; false if no possible state explains its reply.</summary>
     public bool TryTake(HistoryStep step)
     {
-        if (step.Answer.Outcome == Outcome.Unknown)
+        if (step.Answer.Outcome == RequestOutcome.Unknown)
         {
             _unknown.Add(step.Request);
             return true;

@@ -24,7 +24,7 @@ internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom 
         {
             _administrator.Send(Request.Write("CONFIG", "SET", "notify-keyspace-events", "KA"), answer =>
             {
-                _areEventsOn = answer is { Outcome: Outcome.Executed, Reply.IsError: false };
+                _areEventsOn = answer is { Outcome: RequestOutcome.Executed, Reply.IsError: false };
                 next();
             });
             return;

@@ -35,8 +35,8 @@ internal sealed class ExpiringSession(WorkloadContext context, bool isField, lon
             context.NoteShortTtl(answer, ttlMs);
         }
 
-        HasUnknownWrite |= answer is { Outcome: Outcome.Unknown, Request.IsWrite: true };
-        if (answer.Outcome != Outcome.Executed)
+        HasUnknownWrite |= answer is { Outcome: RequestOutcome.Unknown, Request.IsWrite: true };
+        if (answer.Outcome != RequestOutcome.Executed)
         {
             return false;
         }

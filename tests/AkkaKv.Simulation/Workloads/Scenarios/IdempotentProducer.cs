@@ -45,7 +45,7 @@ internal sealed class IdempotentProducer(WorkloadContext context, SimulationRand
             }
 
             var ids = entries[$"m{number}"].ToList();
-            if (attempts.Find(attempt => attempt.Outcome == Outcome.Executed && !ids.Contains(attempt.Result.Text)) is { } lost)
+            if (attempts.Find(attempt => attempt.Outcome == RequestOutcome.Executed && !ids.Contains(attempt.Result.Text)) is { } lost)
             {
                 throw Violation($"{lost}, but the stream has no such entry");
             }
@@ -67,7 +67,7 @@ internal sealed class IdempotentProducer(WorkloadContext context, SimulationRand
         _client.Send(Request.Write("XADD", _key, "IDMP", $"p{number / MessagesPerName}", $"m{number}", "*", "message", $"m{number}"), answer =>
         {
             _messages[number].Add(answer);
-            if (number == newest && answer.Outcome == Outcome.Executed)
+            if (number == newest && answer.Outcome == RequestOutcome.Executed)
             {
                 _messages.Add([]);
             }

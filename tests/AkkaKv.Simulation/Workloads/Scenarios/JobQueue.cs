@@ -47,7 +47,7 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
             return;
         }
 
-        var lost = _pushes.Where(push => push.Value is { Outcome: Outcome.Executed } pushed && !context.MayHaveLostSince(pushed.SentMs)
+        var lost = _pushes.Where(push => push.Value is { Outcome: RequestOutcome.Executed } pushed && !context.MayHaveLostSince(pushed.SentMs)
             && !_deliveries.ContainsKey(push.Key)).ToList();
         if (lost.Count > _unknownPops)
         {
@@ -63,12 +63,12 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
         producer.Send(Request.Write("RPUSH", _key, job), answer =>
         {
             _pushes[job] = answer;
-            if (answer.Outcome == Outcome.Executed && answer.Result.Integer < 1)
+            if (answer.Outcome == RequestOutcome.Executed && answer.Result.Integer < 1)
             {
                 throw Violation($"{answer}, but the list has at least this job");
             }
 
-            if (answer.Outcome == Outcome.Refused && _deliveries.TryGetValue(job, out var delivery))
+            if (answer.Outcome == RequestOutcome.Refused && _deliveries.TryGetValue(job, out var delivery))
             {
                 throw Violation($"{answer}, but the job was delivered: {delivery}");
             }
@@ -79,11 +79,11 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
 
     private void Pop(Client consumer, Action next) => consumer.Send(Request.Write("BLPOP", _key, $"{consumer.ExtraTimeoutMs / 1000}"), answer =>
     {
-        if (answer.Outcome == Outcome.Unknown)
+        if (answer.Outcome == RequestOutcome.Unknown)
         {
             _unknownPops++;
         }
-        else if (answer.Outcome == Outcome.Executed && !answer.Result.IsNull)
+        else if (answer.Outcome == RequestOutcome.Executed && !answer.Result.IsNull)
         {
             Deliver(answer.Result.Items is [_, var job] ? job.Text : "", answer);
         }
@@ -93,7 +93,7 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
 
     private void Deliver(string job, RequestResult answer)
     {
-        if (!_pushes.TryGetValue(job, out var push) || push is { Outcome: Outcome.Refused })
+        if (!_pushes.TryGetValue(job, out var push) || push is { Outcome: RequestOutcome.Refused })
         {
             throw Violation($"{answer}, but the push of '{job}' was not executed: {push?.ToString() ?? "nobody sent it"}");
         }

@@ -28,7 +28,7 @@ internal sealed class MultiKeyClient(WorkloadContext context, ReferenceEngine re
         });
         _client.Send(new Request([[name, .. parts.SelectMany(part => part.Commands[0].Skip(1))]], parts[0].IsWrite), answer =>
         {
-            var result = answer.Outcome == Outcome.Executed ? answer.Result : null;
+            var result = answer.Outcome == RequestOutcome.Executed ? answer.Result : null;
             if (result is not null && (name == "MGET" ? result.Items.Count != groups.Length : result.Integer > groups.Length))
             {
                 throw new InvariantViolation("keys", $"{answer}, but the request has {groups.Length} keys");

@@ -27,7 +27,7 @@ internal static class ScriptLibrary
         var isLoaded = false;
         context.Repeat(() => isLoaded ? random.Between(2000, 20_000) : 300, next => client.Send(loads, answers =>
         {
-            isLoaded = answers.All(answer => answer is { Outcome: Outcome.Executed, Reply.IsError: false });
+            isLoaded = answers.All(answer => answer is { Outcome: RequestOutcome.Executed, Reply.IsError: false });
             next();
         }));
     }

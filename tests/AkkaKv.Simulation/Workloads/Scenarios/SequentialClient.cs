@@ -86,9 +86,9 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
 
     private void Send(KeyGroup group, Request[] requests, Action next) => _client.Send(requests, answers =>
     {
-        _writes += answers.Count(answer => answer.Request.IsWrite && answer.Outcome != Outcome.Refused);
+        _writes += answers.Count(answer => answer.Request.IsWrite && answer.Outcome != RequestOutcome.Refused);
         group.Check(answers);
-        foreach (var _ in answers.Where(answer => answer is { Request.IsWrite: true, Outcome: Outcome.Executed, Reply.IsError: false }))
+        foreach (var _ in answers.Where(answer => answer is { Request.IsWrite: true, Outcome: RequestOutcome.Executed, Reply.IsError: false }))
         {
             Wrote?.Invoke();
         }

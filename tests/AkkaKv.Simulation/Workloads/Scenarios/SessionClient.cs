@@ -25,7 +25,7 @@ internal sealed class SessionClient(WorkloadContext context, SimulationRandom ra
         {
             _client.Send(session.Renew, answer =>
             {
-                if (!session.Check(answer) && answer.Outcome == Outcome.Executed)
+                if (!session.Check(answer) && answer.Outcome == RequestOutcome.Executed)
                 {
                     _session = null;
                 }

@@ -46,12 +46,12 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
         client.Send(roll < 8 ? [Read] : [Request.Read("WATCH", _key), Read], answers =>
         {
             var read = answers[^1];
-            if (read.Outcome == Outcome.Executed)
+            if (read.Outcome == RequestOutcome.Executed)
             {
                 Check(read, ValueOf(read), floor);
             }
 
-            if (answers is [{ Outcome: Outcome.Executed, Result.Text: "OK" }, { Outcome: Outcome.Executed }] && client.IsConnected)
+            if (answers is [{ Outcome: RequestOutcome.Executed, Result.Text: "OK" }, { Outcome: RequestOutcome.Executed }] && client.IsConnected)
             {
                 var value = ValueOf(read) + 1;
                 Increment(client, Request.Transaction(["SET", _key, $"{value}"]) with { FollowsWatch = true }, _ => value, next);
@@ -74,11 +74,11 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
         _valueMax++;
         client.Send(request, answer =>
         {
-            if (answer.Outcome == Outcome.Refused)
+            if (answer.Outcome == RequestOutcome.Refused)
             {
                 _valueMax--;
             }
-            else if (answer is { Outcome: Outcome.Executed, Result.IsNull: false })
+            else if (answer is { Outcome: RequestOutcome.Executed, Result.IsNull: false })
             {
                 Check(answer, valueOf(answer), floor);
             }

@@ -42,7 +42,7 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
         client.Send(Request.Write("SET", _key, token, "NX", "PX", $"{_ttlMs}"), grant =>
         {
             context.NoteShortTtl(grant, _ttlMs);
-            if (grant.Outcome != Outcome.Executed || grant.Result.IsNull)
+            if (grant.Outcome != RequestOutcome.Executed || grant.Result.IsNull)
             {
                 next();
                 return;
@@ -69,7 +69,7 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
 
         client.Send(ReleaseOf(token), answer =>
         {
-            if (answer.Outcome == Outcome.Executed && answer.Result.Integer != 1 && IsInForce(grant))
+            if (answer.Outcome == RequestOutcome.Executed && answer.Result.Integer != 1 && IsInForce(grant))
             {
                 throw new InvariantViolation("lock", $"{_key}: {answer}, but this client still held the lock: {grant}");
             }

@@ -11,7 +11,7 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
     private const long PauseMs = 250;
 
     private readonly Client _client = new(context, random, "index-deployer", needsRouter: true);
-    private readonly Queue<Change> _changes = new();
+    private readonly Queue<IndexDeploymentStep> _changes = new();
     private long _beganAtMs;
 
     /// <summary>A command without a reply may still be executed, even after the index is dropped.</summary>
@@ -39,8 +39,8 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
         var change = _changes.Peek();
         _client.Send([Request.Write(change.Command), Request.Read(change.Probe)], answers =>
         {
-            _hasUnknownOutcome |= answers[0].Outcome == Outcome.Unknown;
-            if (answers[0].Outcome == Outcome.Executed)
+            _hasUnknownOutcome |= answers[0].Outcome == RequestOutcome.Unknown;
+            if (answers[0].Outcome == RequestOutcome.Executed)
             {
                 Check(_changes.Dequeue(), answers[0], answers[1]);
             }
@@ -49,7 +49,7 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
         });
     }
 
-    private void Check(Change change, RequestResult changed, RequestResult probed)
+    private void Check(IndexDeploymentStep change, RequestResult changed, RequestResult probed)
     {
         if (context.MayHaveLostSince(_beganAtMs))
         {
@@ -61,7 +61,7 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
             throw new InvariantViolation("indexes", $"{changed}");
         }
 
-        if (probed.Outcome != Outcome.Executed || IndexErrors.IsTimeout(probed.Reply))
+        if (probed.Outcome != RequestOutcome.Executed || IndexErrors.IsTimeout(probed.Reply))
         {
             return;
         }
@@ -76,5 +76,5 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
     /// <param name="Command">The index command and its arguments.</param>
     /// <param name="Repetition">A part of the error that the command gets if it has already taken effect.</param>
     /// <param name="Probe">A search query that shows the command's effect.</param>
-    private sealed record Change(string[] Command, string Repetition, string[] Probe);
+    private sealed record IndexDeploymentStep(string[] Command, string Repetition, string[] Probe);
 }

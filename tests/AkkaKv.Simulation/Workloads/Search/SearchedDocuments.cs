@@ -57,7 +57,7 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
         ]);
         _searcher.Send(create, answer =>
         {
-            if (answer.Outcome == Outcome.Executed && (IndexErrors.Says(answer.Reply, "Index already exists") || answer.Result.Text == "OK"))
+            if (answer.Outcome == RequestOutcome.Executed && (IndexErrors.Says(answer.Reply, "Index already exists") || answer.Result.Text == "OK"))
             {
                 _createdAtMs = answer.SentMs;
             }
@@ -99,13 +99,13 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
             context.NoteShortTtl(answer, ttlMs);
         }
 
-        write.IsRefused = answer.Outcome == Outcome.Refused;
+        write.IsRefused = answer.Outcome == RequestOutcome.Refused;
         if (write is { IsRefused: true, Confirmed: not null })
         {
             throw new InvariantViolation("search", $"{answer}, but a search has shown that document");
         }
 
-        if (answer is { Outcome: Outcome.Executed, Result: not null })
+        if (answer is { Outcome: RequestOutcome.Executed, Result: not null })
         {
             write.Confirmed ??= OrderedTimestamp.Now(context);
         }
@@ -156,7 +156,7 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
 
     private void Check(RequestResult answer, OrderedTimestamp began, Func<DocumentVersion, bool> matches, Action<ScanComparison> check)
     {
-        if (answer.Outcome != Outcome.Executed || IndexErrors.IsTimeout(answer.Reply))
+        if (answer.Outcome != RequestOutcome.Executed || IndexErrors.IsTimeout(answer.Reply))
         {
             return;
         }

@@ -34,7 +34,7 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
 
     private readonly Store _store = new(databaseCount: 1, hashSeed: 2);
     private readonly EngineHost _host = new();
-    private readonly List<Connection> _connections = [];
+    private readonly List<FakeServerConnection> _connections = [];
     private readonly Dictionary<string, byte[]> _firstReads = [];
     private readonly EventQueue _queue;
     private readonly SimulationRandom _random;
@@ -63,7 +63,7 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
 
     public IClientSocket Connect(string host, int port, Action<byte[]> received, Action<bool> closed)
     {
-        var connection = new Connection(this, _engine.Connect(_host, "client:1", "server:2", NowMs), received, closed);
+        var connection = new FakeServerConnection(this, _engine.Connect(_host, "client:1", "server:2", NowMs), received, closed);
         _connections.Add(connection);
         if (_random.Chance(FaultRate))
         {
@@ -193,7 +193,7 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
         session.Output.Write(reply);
     }
 
-    private sealed class Connection(StandaloneFakeServer server, ClientSession session, Action<byte[]> received, Action<bool> closed) : IClientSocket
+    private sealed class FakeServerConnection(StandaloneFakeServer server, ClientSession session, Action<byte[]> received, Action<bool> closed) : IClientSocket
     {
         private readonly Queue<string[]> _requests = new();
         private long _inboundUs;

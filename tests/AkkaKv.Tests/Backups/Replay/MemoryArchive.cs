@@ -8,7 +8,7 @@ internal sealed class MemoryArchive : IArchiveReader
 {
     private const int PieceBytes = 997;
 
-    private readonly Dictionary<string, (Chain Chain, byte[] Base, List<byte> Log)> _chains = [];
+    private readonly Dictionary<string, (BackupChain Chain, byte[] Base, List<byte> Log)> _chains = [];
 
     public List<RestorePoint> Points { get; } = [];
 
@@ -18,14 +18,14 @@ internal sealed class MemoryArchive : IArchiveReader
     public string Add(byte[] rdb, List<byte> stream, List<DatabaseEvent> events, string? replaces = null)
     {
         var id = $"chain-{_chains.Count}";
-        _chains[id] = (new Chain(id, id, stream.Count, rdb.Length, new StreamPosition("", long.MaxValue, 0), replaces, events), rdb, stream);
+        _chains[id] = (new BackupChain(id, id, stream.Count, rdb.Length, new StreamPosition("", long.MaxValue, 0), replaces, events), rdb, stream);
         return id;
     }
 
     public Task<(RestorePoint? Before, RestorePoint? After)> FindPointsAsync(long timeMs, CancellationToken stop) =>
         Task.FromResult((Points.FindLast(point => point.TimeMs <= timeMs), Points.Find(point => point.TimeMs >= timeMs)));
 
-    public Task<Chain> FindChainAsync(string chainId, CancellationToken stop) => _chains.TryGetValue(chainId, out var found)
+    public Task<BackupChain> FindChainAsync(string chainId, CancellationToken stop) => _chains.TryGetValue(chainId, out var found)
         ? Task.FromResult(found.Chain with { Events = [.. found.Chain.Events.Where(it => it.Offset >= found.Chain.BaseOffset)] })
         : throw new BackupException(BackupFailureKind.Damaged, $"{chainId} is missing");
 

@@ -54,7 +54,7 @@ internal sealed class FakeServer : IServerControl
     public string? Refusal { get; set; }
 
     /// <summary>The requests forwarded to the current master; null: this host opens no connections.</summary>
-    public List<SuccessorRequest>? PassedOn { get; set; }
+    public List<ForwardedClientRequest>? PassedOn { get; set; }
 
     public ShutdownOptions? ShutdownRequested { get; private set; }
 
@@ -162,7 +162,7 @@ internal sealed class FakeServer : IServerControl
 
     bool IServerControl.CanForwardToSuccessor => PassedOn is not null;
 
-    void IServerControl.ForwardToSuccessor(SuccessorRequest late) => PassedOn!.Add(late);
+    void IServerControl.ForwardToSuccessor(ForwardedClientRequest late) => PassedOn!.Add(late);
 
     public void ChangeAssignment(string shardName, IReadOnlyList<AkkaKv.Slots.ShardNode> nodes) => ChosenShard = shardName;
 }

@@ -25,7 +25,7 @@ public sealed class GroupSnapshotTests
         using var node = new TestNode(store: new Store(1, hashSeed: 7, guarded: true));
         node.Store.Limits.StreamNodeMaxEntries = 5;
         var random = new Random(seed);
-        var dumps = new List<Dump>();
+        var dumps = new List<SnapshotInProgress>();
         int compared = 0;
         for (int i = 0; i < Commands; i++)
         {
@@ -39,7 +39,7 @@ public sealed class GroupSnapshotTests
             node.Replication.DropPropagated();
             if (dumps.Count < SnapshotsMax && random.Next(100) == 0)
             {
-                dumps.Add(new Dump(node.Store));
+                dumps.Add(new SnapshotInProgress(node.Store));
             }
 
             if (dumps.Count > 0 && random.Next(2) == 0)
@@ -117,16 +117,16 @@ public sealed class GroupSnapshotTests
     }
 
     /// <summary>A snapshot in progress, and its expected content: that of a snapshot written in one step at the same moment.</summary>
-    private sealed class Dump
+    private sealed class SnapshotInProgress
     {
         private readonly byte[][] _expected;
         private readonly OutputBuffer _output = new();
         private readonly StoreSnapshot _snapshot;
         private readonly StoreDump _dump;
 
-        public Dump(Store store, bool inParts = true)
+        public SnapshotInProgress(Store store, bool inParts = true)
         {
-            _expected = inParts ? new Dump(store, inParts: false).Complete() : [];
+            _expected = inParts ? new SnapshotInProgress(store, inParts: false).Complete() : [];
             _snapshot = store.TryBeginSnapshot(inParts)!;
             _dump = new StoreDump(_snapshot, _output, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
         }

@@ -61,20 +61,20 @@ public sealed class FilterTests
     [InlineData(".n in [null]", "null]")]
     public void A_syntax_error_is_where_Redis_finds_it(string filter, string near)
     {
-        Assert.Equal(FilterProblem.Syntax, _program.Compile(Encoding.UTF8.GetBytes(filter), out int errorAt));
+        Assert.Equal(FilterCompileError.Syntax, _program.Compile(Encoding.UTF8.GetBytes(filter), out int errorAt));
         Assert.Equal(near, filter[errorAt..]);
     }
 
     [Fact]
     public void A_filter_is_accepted_up_to_each_limit_and_refused_beyond_it()
     {
-        Check(FilterProgram.LengthMax - 2, FilterProblem.TooLong, length => $"'{new string('x', length)}'");
-        Check(FilterProgram.DepthMax, FilterProblem.TooDeep, depth => $"{new string('(', depth)}1{new string(')', depth)}");
-        Check(FilterProgram.DepthMax, FilterProblem.TooDeep, depth => $"{new string('!', depth)}1");
-        Check(FilterProgram.DepthMax + 1, FilterProblem.TooDeep, count => string.Join("**", Enumerable.Repeat(1, count)));
-        Check(FilterProgram.TokensMax / 2, FilterProblem.TooManyTokens, count => string.Join('+', Enumerable.Repeat(".n", count)));
+        Check(FilterProgram.LengthMax - 2, FilterCompileError.TooLong, length => $"'{new string('x', length)}'");
+        Check(FilterProgram.DepthMax, FilterCompileError.TooDeep, depth => $"{new string('(', depth)}1{new string(')', depth)}");
+        Check(FilterProgram.DepthMax, FilterCompileError.TooDeep, depth => $"{new string('!', depth)}1");
+        Check(FilterProgram.DepthMax + 1, FilterCompileError.TooDeep, count => string.Join("**", Enumerable.Repeat(1, count)));
+        Check(FilterProgram.TokensMax / 2, FilterCompileError.TooManyTokens, count => string.Join('+', Enumerable.Repeat(".n", count)));
 
-        void Check(int limit, FilterProblem problem, Func<int, string> filter)
+        void Check(int limit, FilterCompileError problem, Func<int, string> filter)
         {
             Assert.True(Matches(filter(limit), Attributes));
             Assert.Equal(problem, _program.Compile(Encoding.UTF8.GetBytes(filter(limit + 1)), out _));
@@ -130,7 +130,7 @@ public sealed class FilterTests
     public void Compiling_and_evaluating_allocate_nothing()
     {
         (byte[] filter, byte[] attributes) = ([.. "(.n ** 2 > 3.5 and 'q\"' in .a) && .q in ['x', 'a\"b'] and .h > 1"u8], Encoding.UTF8.GetBytes(Attributes));
-        Assert.Equal(0, ManagedMemory.TakenBy(() => Assert.True(_program.Compile(filter, out _) == FilterProblem.None && _evaluator.Accepts(attributes))));
+        Assert.Equal(0, ManagedMemory.TakenBy(() => Assert.True(_program.Compile(filter, out _) == FilterCompileError.None && _evaluator.Accepts(attributes))));
     }
 
     private static double Truth(bool value) => value ? 1 : 0;
@@ -160,7 +160,7 @@ public sealed class FilterTests
 
     private bool Matches(string filter, string attributes)
     {
-        Assert.Equal(FilterProblem.None, _program.Compile(Encoding.UTF8.GetBytes(filter), out _));
+        Assert.Equal(FilterCompileError.None, _program.Compile(Encoding.UTF8.GetBytes(filter), out _));
         return _evaluator.Accepts(Encoding.UTF8.GetBytes(attributes));
     }
 }

@@ -156,7 +156,7 @@ internal sealed class ModelledSortedSet : IDisposable
 
     private static byte[] Bytes(string name) => System.Text.Encoding.Latin1.GetBytes(name);
 
-    private static List<(double Score, string Member)> Elements(SortedSetWalk walk)
+    private static List<(double Score, string Member)> Elements(SortedSetEnumerator walk)
     {
         var elements = new List<(double, string)>();
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];

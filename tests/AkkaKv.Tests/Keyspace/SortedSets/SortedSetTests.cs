@@ -133,13 +133,13 @@ public sealed class SortedSetTests
             }
 
             var view = editor.View;
-            Assert.Equal(new RankRange(0, 5), view.InRange(new MemberRange(MemberLimit.Lowest, MemberLimit.Highest)));
-            Assert.Equal(new RankRange(1, 2), view.InRange(new MemberRange(MemberLimit.At("b"u8, false), MemberLimit.At("c"u8, true))));
-            Assert.Equal(new RankRange(2, 2), view.InRange(new MemberRange(MemberLimit.At("b"u8, true), MemberLimit.At("c"u8, false))));
-            Assert.Equal(new RankRange(2, 3), view.InRange(new MemberRange(MemberLimit.At("ba"u8, true), MemberLimit.Highest), downwards: true));
-            Assert.Equal(0, view.InRange(new MemberRange(MemberLimit.Highest, MemberLimit.Lowest)).Count);
-            Assert.Equal(0, view.InRange(new MemberRange(MemberLimit.At("c"u8, false), MemberLimit.At("c"u8, true))).Count);
-            Assert.Equal(0, view.InRange(new MemberRange(MemberLimit.At("e"u8, false), MemberLimit.Highest)).Count);
+            Assert.Equal(new RankRange(0, 5), view.InRange(new LexMemberRange(LexRangeLimit.Lowest, LexRangeLimit.Highest)));
+            Assert.Equal(new RankRange(1, 2), view.InRange(new LexMemberRange(LexRangeLimit.At("b"u8, false), LexRangeLimit.At("c"u8, true))));
+            Assert.Equal(new RankRange(2, 2), view.InRange(new LexMemberRange(LexRangeLimit.At("b"u8, true), LexRangeLimit.At("c"u8, false))));
+            Assert.Equal(new RankRange(2, 3), view.InRange(new LexMemberRange(LexRangeLimit.At("ba"u8, true), LexRangeLimit.Highest), downwards: true));
+            Assert.Equal(0, view.InRange(new LexMemberRange(LexRangeLimit.Highest, LexRangeLimit.Lowest)).Count);
+            Assert.Equal(0, view.InRange(new LexMemberRange(LexRangeLimit.At("c"u8, false), LexRangeLimit.At("c"u8, true))).Count);
+            Assert.Equal(0, view.InRange(new LexMemberRange(LexRangeLimit.At("e"u8, false), LexRangeLimit.Highest)).Count);
         }
     }
 }

@@ -30,7 +30,7 @@ public sealed class StreamTests
                     lastMs += (ulong)random.Next(3);
                     var id = editor.View.LastId.Ms == lastMs ? new StreamId(lastMs, editor.View.LastId.Sequence + 1) : new StreamId(lastMs, 0);
                     var fields = RandomFields(random);
-                    editor.Add(id, new Fields(fields));
+                    editor.Add(id, new FixedStreamFields(fields));
                     model.Add(id, fields);
                     break;
                 case < 18:
@@ -69,7 +69,7 @@ public sealed class StreamTests
         var editor = store[0].CreateStream("s"u8);
         for (var i = 1ul; i <= 500; i++)
         {
-            editor.Add(new StreamId(i, 0), new Fields(["f", "v" + i, i % 7 == 0 ? "other" : "g", "x"]));
+            editor.Add(new StreamId(i, 0), new FixedStreamFields(["f", "v" + i, i % 7 == 0 ? "other" : "g", "x"]));
         }
 
         for (var i = 1ul; i <= 500; i += 3)
@@ -252,7 +252,7 @@ public sealed class StreamTests
         return [.. names.SelectMany(name => new[] { name, random.Next(2) == 0 ? $"{random.Next(100_000)}" : new string('v', random.Next(100)) })];
     }
 
-    private readonly struct Fields(string[] pairs) : IStreamFields
+    private readonly struct FixedStreamFields(string[] pairs) : IStreamFields
     {
         public int Count => pairs.Length / 2;
 

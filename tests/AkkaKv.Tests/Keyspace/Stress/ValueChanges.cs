@@ -166,7 +166,7 @@ internal sealed class ValueChanges(Random random)
         {
             var id = new StreamId(last.Ms + (ulong)random.Next(2), last.Sequence + 1);
             var text = RandomText();
-            stream.Add(id, new OneField(text));
+            stream.Add(id, new SingleStreamField(text));
             plain.Log.Add(id, "f" + text);
         }
         else if (plain.Log.Count > 0 && random.Next(10) > 0)
@@ -188,7 +188,7 @@ internal sealed class ValueChanges(Random random)
 
     private static byte[] Bytes(string text) => System.Text.Encoding.Latin1.GetBytes(text);
 
-    private readonly struct OneField(string value) : IStreamFields
+    private readonly struct SingleStreamField(string value) : IStreamFields
     {
         public int Count => 1;
 

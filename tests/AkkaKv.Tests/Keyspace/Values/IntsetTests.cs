@@ -27,12 +27,12 @@ public sealed class IntsetTests
     {
         var set = New(-5, 0, 7, value);
 
-        Assert.Equal(IntsetHead.Size + (4 * width), set.Length);
+        Assert.Equal(IntsetHeader.Size + (4 * width), set.Length);
         Assert.Equal([.. new[] { -5, 0, 7, value }.Order()], Values(set));
 
         var length = Intset.Remove(set, Intset.Find(set, value));
 
-        Assert.Equal(IntsetHead.Size + (3 * width), length);
+        Assert.Equal(IntsetHeader.Size + (3 * width), length);
         Assert.Equal([-5, 0, 7], Values(set.AsSpan(0, length)));
     }
 

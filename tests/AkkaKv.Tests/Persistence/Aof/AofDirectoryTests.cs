@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Persistence.Aof;
 public sealed class AofDirectoryTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akkakv-aof-");
-    private readonly Queue<Fault> _faults = new();
+    private readonly Queue<RenameFault> _faults = new();
     private readonly AofDirectory _directory;
 
     public AofDirectoryTests()
@@ -16,7 +16,7 @@ public sealed class AofDirectoryTests : IDisposable
         _directory.Continue().Dispose();
     }
 
-    public enum Fault
+    public enum RenameFault
     {
         None,
         BeforeRename,
@@ -30,9 +30,9 @@ public sealed class AofDirectoryTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
-    [InlineData(Fault.BeforeRename)]
-    [InlineData(Fault.AfterRename)]
-    public void An_increment_that_the_disk_does_not_take_is_in_no_manifest(Fault fault)
+    [InlineData(RenameFault.BeforeRename)]
+    [InlineData(RenameFault.AfterRename)]
+    public void An_increment_that_the_disk_does_not_take_is_in_no_manifest(RenameFault fault)
     {
         var before = _directory.Manifest;
         _faults.Enqueue(fault);
@@ -43,17 +43,17 @@ public sealed class AofDirectoryTests : IDisposable
     }
 
     [Theory]
-    [InlineData(RewriteKind.Continued, Fault.BeforeRename)]
-    [InlineData(RewriteKind.Continued, Fault.AfterRename)]
-    [InlineData(RewriteKind.BaseOnly, Fault.AfterRename)]
-    [InlineData(RewriteKind.Fresh, Fault.BeforeRename)]
-    [InlineData(RewriteKind.Fresh, Fault.AfterRename)]
-    public void A_base_that_the_disk_does_not_take_leaves_the_files_of_before_and_the_next_one_succeeds(object kind, Fault fault)
+    [InlineData(RewriteKind.Continued, RenameFault.BeforeRename)]
+    [InlineData(RewriteKind.Continued, RenameFault.AfterRename)]
+    [InlineData(RewriteKind.BaseOnly, RenameFault.AfterRename)]
+    [InlineData(RewriteKind.Fresh, RenameFault.BeforeRename)]
+    [InlineData(RewriteKind.Fresh, RenameFault.AfterRename)]
+    public void A_base_that_the_disk_does_not_take_leaves_the_files_of_before_and_the_next_one_succeeds(object kind, RenameFault fault)
     {
         var before = _directory.Manifest;
         if (kind is RewriteKind.Fresh)
         {
-            _faults.Enqueue(Fault.None);
+            _faults.Enqueue(RenameFault.None);
         }
 
         _faults.Enqueue(fault);
@@ -71,11 +71,11 @@ public sealed class AofDirectoryTests : IDisposable
     {
         if (kind is RewriteKind.Fresh)
         {
-            _faults.Enqueue(Fault.None);
+            _faults.Enqueue(RenameFault.None);
         }
 
-        _faults.Enqueue(Fault.AfterRename);
-        _faults.Enqueue(Fault.BeforeRename);
+        _faults.Enqueue(RenameFault.AfterRename);
+        _faults.Enqueue(RenameFault.BeforeRename);
         Assert.Throws<IOException>(() => Write((RewriteKind)kind));
         Assert.Equal(1, _directory.Manifest.Base!.Sequence);
         Assert.All(_directory.Manifest.Loaded, file => Assert.Contains(file.Name, Files));
@@ -139,24 +139,24 @@ public sealed class AofDirectoryTests : IDisposable
         file.Commit();
     }
 
-    private sealed class FailingRenames(Queue<Fault> faults) : ForwardingDisk
+    private sealed class FailingRenames(Queue<RenameFault> faults) : ForwardingDisk
     {
         public override void Move(string source, string target, bool overwrite)
         {
             // Only the manifest and the increments are renamed by the directory itself.
-            var fault = Fault.None;
+            var fault = RenameFault.None;
             if (!target.EndsWith(".rdb", StringComparison.Ordinal))
             {
                 faults.TryDequeue(out fault);
             }
 
-            if (fault == Fault.BeforeRename)
+            if (fault == RenameFault.BeforeRename)
             {
                 throw new IOException("Input/output error");
             }
 
             base.Move(source, target, overwrite);
-            if (fault == Fault.AfterRename)
+            if (fault == RenameFault.AfterRename)
             {
                 throw new IOException("Input/output error");
             }

@@ -22,12 +22,12 @@ public sealed class AofFeedTests
         using var engine = new CommandEngine(store, new ServerSettings(), host, host, host, randomSeed: 1);
         var node = new QuietNode(engine);
         var commits = new CommitGate(machine, quorum: null);
-        var feed = new AofFeed(new SavingContext(node, machine.Machine, node, node), FsyncPolicy.Always, hasTimestamps: false, commits, () => { });
+        var feed = new AofTurnCoordinator(new SavingContext(node, machine.Machine, node, node), FsyncPolicy.Always, hasTimestamps: false, commits, () => { });
         feed.Open(new FailingFile());
         commits.Use(feed.Stream);
         feed.Stream!.Append("set"u8, 0);
         feed.Stream.EndOfCommand();
-        var client = new Connection();
+        var client = new FakeHeldConnection();
         Assert.True(commits.Holds(client, isAfterWrite: true, isAboutData: true));
         feed.EndTurn(replicationOffset: 0, isComplete: true);
         if (isFsynced)
@@ -40,7 +40,7 @@ public sealed class AofFeedTests
         Assert.Equal(isFsynced, client.IsReleased);
     }
 
-    private sealed class Connection : IHeldConnection
+    private sealed class FakeHeldConnection : IHeldConnection
     {
         public bool IsReleased { get; private set; }
 

@@ -11,7 +11,7 @@ public sealed class CommitGateTests
 
     private readonly SteppedMachine _machine = new();
     private readonly FailingFile _file = new();
-    private readonly Quorum _quorum = new();
+    private readonly FakeReplyQuorum _quorum = new();
     private readonly List<string> _events = [];
     private readonly CommitGate _gate;
 
@@ -146,7 +146,7 @@ public sealed class CommitGateTests
     [Fact]
     public void Replies_that_a_connection_holds_while_the_quorum_is_given_up_fail_too()
     {
-        var connection = new Connection("a", _events);
+        var connection = new RecordingHeldConnection("a", _events);
         (_quorum.IsOn, _quorum.Offset, _quorum.AnswerableOffset) = (true, 20, 10);
         Assert.True(_gate.Holds(connection, isAfterWrite: true, isAboutData: true));
         connection.AfterRelease.Enqueue(() => _gate.Holds(connection, isAfterWrite: true, isAboutData: true));
@@ -184,7 +184,7 @@ public sealed class CommitGateTests
     }
 
     private bool Holds(string client, bool isAfterWrite = true, bool isAboutData = true) =>
-        _gate.Holds(new Connection(client, _events), isAfterWrite, isAboutData);
+        _gate.Holds(new RecordingHeldConnection(client, _events), isAfterWrite, isAboutData);
 
     private bool HoldsForQuorum(string client, long offset)
     {
@@ -198,7 +198,7 @@ public sealed class CommitGateTests
         return _events;
     }
 
-    private sealed class Quorum : IReplyQuorum
+    private sealed class FakeReplyQuorum : IReplyQuorum
     {
         public bool IsOn { get; set; }
 
@@ -213,7 +213,7 @@ public sealed class CommitGateTests
         public TimeSpan ReplyTimeout => TimeSpan.FromSeconds(1);
     }
 
-    private sealed class Connection(string name, List<string> events) : IHeldConnection
+    private sealed class RecordingHeldConnection(string name, List<string> events) : IHeldConnection
     {
         public Queue<Action> AfterRelease { get; } = new();
 

@@ -20,16 +20,16 @@ public class OverwriteRulesTests
         List<UpstreamEffect> outbox = [];
         var link = new UpstreamLink(new UpstreamSettings("master", 6379, 6380));
         var member = new QuorumMemberHello("b:1", new DataPosition(3, 500), IsWhole: true, "token") { HasKeys = hasKeys };
-        link.Step(0, UpstreamInput.Start.Instance, outbox);
-        link.Step(0, new UpstreamInput.Position(ReplicationId.Parse(new string('a', 40)), 500) { Member = member }, outbox);
-        link.Step(0, UpstreamInput.Connected.Instance, outbox);
+        link.Step(0, UpstreamInput.StartReplicating.Instance, outbox);
+        link.Step(0, new UpstreamInput.ReplicationPositionReported(ReplicationId.Parse(new string('a', 40)), 500) { Member = member }, outbox);
+        link.Step(0, UpstreamInput.ConnectedToMaster.Instance, outbox);
         foreach (var line in (string[])["+PONG", "+OK", "+OK", answer, $"+FULLRESYNC {new string('b', 40)} {offset}"])
         {
             link.Receive(0, Encoding.ASCII.GetBytes(line + "\r\n"), outbox);
         }
 
-        Assert.Equal(loads, outbox.OfType<UpstreamEffect.BeginLoad>().Any());
-        Assert.Equal(!loads, outbox.OfType<UpstreamEffect.Announce>().Any(line => line.IsWarning));
+        Assert.Equal(loads, outbox.OfType<UpstreamEffect.BeginSnapshotLoad>().Any());
+        Assert.Equal(!loads, outbox.OfType<UpstreamEffect.LogUpstreamMessage>().Any(line => line.IsWarning));
         Assert.Equal(loads ? UpstreamState.AwaitsSnapshot : UpstreamState.Waiting, link.State);
     }
 
@@ -40,7 +40,7 @@ public class OverwriteRulesTests
     [InlineData(0, false, 0, false)]
     [InlineData(AfterLoss, true, AfterLoss + 1, false)]
     public void An_ordinary_full_resynchronisation_keeps_nothing(long epoch, bool wasMember, long masterEpoch, bool isSameHistory) =>
-        Assert.False(OverwriteRules.MayLoseWrites(Standing(epoch, wasMember), masterEpoch, isSameHistory));
+        Assert.False(FullSyncOverwriteRules.MayLoseWrites(Standing(epoch, wasMember), masterEpoch, isSameHistory));
 
     [Theory]
     [InlineData(3, true, AfterLoss)]
@@ -49,7 +49,7 @@ public class OverwriteRulesTests
     [InlineData(0, false, 1)]
     [InlineData(1, true, 1)]
     public void Keys_from_before_an_accepted_loss_or_a_bootstrap_are_kept(long epoch, bool wasMember, long masterEpoch) =>
-        Assert.True(OverwriteRules.MayLoseWrites(Standing(epoch, wasMember), masterEpoch, isSameHistory: false));
+        Assert.True(FullSyncOverwriteRules.MayLoseWrites(Standing(epoch, wasMember), masterEpoch, isSameHistory: false));
 
     private static QuorumMemberState Standing(long epoch, bool wasMember)
     {

@@ -82,10 +82,10 @@ public sealed class AggregateMergeTests : IDisposable
         int errors = 0;
         for (int round = 0; round < 200; round++)
         {
-            byte[] records = part[RecordWriter.HeaderBytes..^RecordWriter.HeaderBytes];
+            byte[] records = part[ShardRecordWriter.HeaderBytes..^ShardRecordWriter.HeaderBytes];
             records[random.Next(records.Length)] = (byte)(random.Next(2) == 0 ? random.Next(6) : random.Next(256));
             var changed = new ArrayBufferWriter<byte>();
-            var writer = new RecordWriter(changed, PipelineRun.ShapeOf(_whole.Parse(line).Pipeline), new StepMeter());
+            var writer = new ShardRecordWriter(changed, PipelineRun.ShapeOf(_whole.Parse(line).Pipeline), new StepMeter());
             writer.Record.Append(records);
             writer.End();
 

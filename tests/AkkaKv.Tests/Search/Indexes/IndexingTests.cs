@@ -135,7 +135,7 @@ public sealed class IndexingTests
     public void A_document_with_too_many_values_is_an_indexing_failure()
     {
         using var store = new IndexedStore(JsonSchema(Text("t")));
-        store.SetJson("a", "{\"t\":[" + string.Join(',', Enumerable.Repeat("\"x\"", ValueChecker.BytesMax / TermCollector.ValueGap)) + "]}");
+        store.SetJson("a", "{\"t\":[" + string.Join(',', Enumerable.Repeat("\"x\"", FieldValueValidator.BytesMax / TermCollector.ValueGap)) + "]}");
 
         Assert.Equal((0, "The indexed values are larger than 32 MB"), (store.Index.Figures.Documents, store.Index.Figures.LastError));
     }

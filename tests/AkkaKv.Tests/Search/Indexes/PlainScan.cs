@@ -43,7 +43,7 @@ internal sealed class PlainScan(IndexDefinition definition)
 
     private bool Holds(QueryNode node, PlainDocument document) => node switch
     {
-        AllNode or OptionalNode => true,
+        MatchAllNode or OptionalNode => true,
         AndNode and => and.Children.All(child => Holds(child, document))
             && (and.Slop is null || AreNear([.. and.Children.Select(child => PositionsOf(child, document))], and.Slop.Value, and.IsInOrder, [])),
         OrNode or => or.Children.Any(child => Holds(child, document)),
@@ -57,7 +57,7 @@ internal sealed class PlainScan(IndexDefinition definition)
         CircleNode circle => document.Of<GeoPoint>(circle.Field)
             .Any(point => GeoMath.Distance(new GeoPoint(circle.Longitude, circle.Latitude), point) <= circle.RadiusMeters),
         VectorRangeNode range => document.Of<(float, float)>(range.Field).Any(point => DistanceOf(point, range.Vector) <= range.Radius),
-        MissingNode missing => document.IsMissing(missing.Field),
+        MissingFieldNode missing => document.IsMissing(missing.Field),
         KeysNode keys => keys.Keys.Any(key => key.AsSpan().SequenceEqual(Bytes(document.Key))),
         _ => false,
     };

@@ -150,7 +150,7 @@ internal sealed class RandomSearchData
         3 or 4 when Next(40) / 2.0 - 10 is var min => new RangeNode(Field<NumericField>(), min, Chance(2), min + Next(8) - 1, Chance(2)),
         5 when Point() is var center => new CircleNode(Field<GeoField>(), center.Longitude, center.Latitude, Pick([10, 3333, 31_234, 1.5e6, 9.1e6, 3e7])),
         6 => new VectorRangeNode(Field<VectorField>(), Next(20), QueryVector(), null, null),
-        7 => Field<FieldDefinition>() is { IndexesMissing: true } field ? new MissingNode(field) : Chance(2) ? new AllNode() : new NothingNode(),
+        7 => Field<FieldDefinition>() is { IndexesMissing: true } field ? new MissingFieldNode(field) : Chance(2) ? new MatchAllNode() : new MatchNothingNode(),
         <= 9 => new AndNode(Some(2, () => Chance(4) ? new OrNode(Some(2, WordNode)) : WordNode()), Slop: Next(3), IsInOrder: Chance(2)),
         10 or 11 => new AndNode(Some(2, () => Node(depth - 1))),
         12 or 13 => new OrNode(Chance(6) ? Some(16, () => Chance(9) ? Node(0) : WordNode()) : Some(2, () => Node(depth - 1))),

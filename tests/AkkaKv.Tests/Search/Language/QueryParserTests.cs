@@ -65,7 +65,7 @@ public sealed class QueryParserTests
     [InlineData("@nope:x")]
     [InlineData("@nope:{x}")]
     [InlineData("@tag:[1 2]")]
-    public void In_dialect_1_a_wrong_field_matches_nothing(string query) => Assert.IsType<NothingNode>(Parse(query, "DIALECT 1").Filter);
+    public void In_dialect_1_a_wrong_field_matches_nothing(string query) => Assert.IsType<MatchNothingNode>(Parse(query, "DIALECT 1").Filter);
 
     [Fact]
     public void Only_plain_words_are_stemmed()

@@ -28,8 +28,8 @@ internal static class QueryText
 
     public static string Print(QueryNode node) => node switch
     {
-        AllNode => "all",
-        NothingNode => "nothing",
+        MatchAllNode => "all",
+        MatchNothingNode => "nothing",
         AndNode and => $"and{(and.Slop is { } slop ? $"/{slop}" : "")}{(and.IsInOrder ? ">" : "")}({Print(and.Children)})",
         OrNode or => $"or({Print(or.Children)})",
         NotNode not => $"not({Print(not.Child)})",
@@ -39,7 +39,7 @@ internal static class QueryText
         RangeNode range => Invariant($"{range.Field.Name}{(range.ExcludesMin ? '(' : '[')}{range.Min} {range.Max}{(range.ExcludesMax ? ')' : ']')}"),
         CircleNode circle => Invariant($"circle({circle.Longitude} {circle.Latitude} {circle.RadiusMeters})"),
         VectorRangeNode range => Invariant($"near({range.Field.Name},{range.Radius},{range.DistanceName},{range.Epsilon})"),
-        _ => $"missing({((MissingNode)node).Field.Name})",
+        _ => $"missing({((MissingFieldNode)node).Field.Name})",
     } + (node.Weight == 1 ? "" : Invariant($"^{node.Weight}"));
 
     private static string Print(IEnumerable<QueryNode> nodes) => string.Join(' ', nodes.Select(Print));

@@ -20,10 +20,10 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
     [RequiresRecording]
     public void At_least_98_percent_of_the_replies_match_those_of_Redis()
     {
-        List<Outcome> outcomes = Replay(Environment.GetEnvironmentVariable(Variable)!);
+        List<ReplyComparisonResult> outcomes = Replay(Environment.GetEnvironmentVariable(Variable)!);
 
         output.WriteLine(RecordedReplyComparison.Rules);
-        foreach (IGrouping<string, Outcome> ofCommand in outcomes.GroupBy(outcome => outcome.Name))
+        foreach (IGrouping<string, ReplyComparisonResult> ofCommand in outcomes.GroupBy(outcome => outcome.Name))
         {
             output.WriteLine(Shares(ofCommand.Key, [.. ofCommand]));
         }
@@ -31,7 +31,7 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
         output.WriteLine(Shares("All", outcomes));
         var groups = outcomes.Where(outcome => outcome.Difference is not null)
             .GroupBy(outcome => $"{outcome.Name}, {outcome.Data}: {outcome.Difference}").OrderByDescending(group => group.Count()).ToList();
-        foreach (IGrouping<string, Outcome> group in groups)
+        foreach (IGrouping<string, ReplyComparisonResult> group in groups)
         {
             output.WriteLine($"{group.Count(),5}  {group.Key}\n{group.First().Describe(ExampleLengthMax)}");
         }
@@ -45,10 +45,10 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
         Assert.True(outcomes.Count(outcome => outcome.Difference is null) >= ShareMin * outcomes.Count, Shares("All", outcomes));
     }
 
-    private static List<Outcome> Replay(string path)
+    private static List<ReplyComparisonResult> Replay(string path)
     {
         using var lines = new StreamReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress));
-        List<Outcome> outcomes = [];
+        List<ReplyComparisonResult> outcomes = [];
         var node = new TestNode();
         string data = "";
         try
@@ -69,7 +69,7 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
                 string[] command = ArgumentsOf(entry.GetProperty("command"));
                 RecordedReply expected = entry.TryGetProperty("reply", out JsonElement reply) ? RecordedReply.Of(reply) : RecordedReply.Error("");
                 RecordedReply actual = Ask(command);
-                outcomes.Add(new Outcome(data, command, expected, actual, RecordedReplyComparison.FindDifference(command, expected, actual, Ask)));
+                outcomes.Add(new ReplyComparisonResult(data, command, expected, actual, RecordedReplyComparison.FindDifference(command, expected, actual, Ask)));
             }
         }
         finally
@@ -84,14 +84,14 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
 
     private static string[] ArgumentsOf(JsonElement command) => [.. RecordedReply.Of(command).Items.Select(argument => argument.Text)];
 
-    private static string Shares(string name, List<Outcome> outcomes)
+    private static string Shares(string name, List<ReplyComparisonResult> outcomes)
     {
         (int all, int matches, int exact) = (outcomes.Count, outcomes.Count(outcome => outcome.Difference is null), outcomes.Count(outcome => outcome.IsExact));
         return string.Create(
             CultureInfo.InvariantCulture, $"{name}: {matches} of {all} match ({(double)matches / all:P2}), {exact} exactly ({(double)exact / all:P2})");
     }
 
-    private sealed record Outcome(string Data, string[] Command, RecordedReply Expected, RecordedReply Actual, string? Difference)
+    private sealed record ReplyComparisonResult(string Data, string[] Command, RecordedReply Expected, RecordedReply Actual, string? Difference)
     {
         public string Name => Command[0].ToUpperInvariant();
 

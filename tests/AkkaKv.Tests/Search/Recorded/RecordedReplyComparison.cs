@@ -44,7 +44,7 @@ internal static class RecordedReplyComparison
             return actualTotal > expectedTotal ? "AkkaKv finds more documents" : "AkkaKv finds fewer documents";
         }
 
-        (List<Row> wanted, List<Row> found) = (RowsOf(command, expected), RowsOf(command, actual));
+        (List<ComparedResultRow> wanted, List<ComparedResultRow> found) = (RowsOf(command, expected), RowsOf(command, actual));
         if (wanted.Count != found.Count)
         {
             return "the number of rows differs";
@@ -56,8 +56,8 @@ internal static class RecordedReplyComparison
             found = RowsOf(command, ask([.. command, "LIMIT", "0", expected.Items[0].Text]));
         }
 
-        List<Row> unpaired = [.. found];
-        foreach (Row row in wanted)
+        List<ComparedResultRow> unpaired = [.. found];
+        foreach (ComparedResultRow row in wanted)
         {
             int partner = unpaired.FindIndex(row.Matches);
             if (partner < 0)
@@ -94,10 +94,10 @@ internal static class RecordedReplyComparison
                 .Select(name => name[1..])];
     }
 
-    private static List<Row> RowsOf(string[] command, RecordedReply reply)
+    private static List<ComparedResultRow> RowsOf(string[] command, RecordedReply reply)
     {
         int headItems = !Is(command[0], "FT.SEARCH") ? 0 : 1 + (Has(command, "WITHSCORES") ? 1 : 0) + (Has(command, "WITHSORTKEYS") ? 1 : 0);
-        return [.. reply.Items.Skip(1).Chunk(headItems + (Has(command, "NOCONTENT") ? 0 : 1)).Select(items => new Row(
+        return [.. reply.Items.Skip(1).Chunk(headItems + (Has(command, "NOCONTENT") ? 0 : 1)).Select(items => new ComparedResultRow(
             string.Join(' ', items.Take(headItems)),
             [.. items.Skip(headItems).SelectMany(fields => fields.Items).Chunk(2).OrderBy(field => field[0].Text, StringComparer.Ordinal)]))];
     }
@@ -123,12 +123,12 @@ internal static class RecordedReplyComparison
 
     /// <param name="Head">The key, the score and the sort key.</param>
     /// <param name="Fields">Pairs of a name and a value, by name.</param>
-    private sealed record Row(string Head, RecordedReply[][] Fields)
+    private sealed record ComparedResultRow(string Head, RecordedReply[][] Fields)
     {
-        public bool Matches(Row other) =>
+        public bool Matches(ComparedResultRow other) =>
             Head == other.Head && Fields.Length == other.Fields.Length && Fields.Zip(other.Fields).All(pair => AreEqual(pair.First, pair.Second));
 
-        public bool TiesWith(Row other, string[] names) =>
+        public bool TiesWith(ComparedResultRow other, string[] names) =>
             names.All(name => Find(name) is { } field && other.Find(name) is { } otherField && AreEqual(field, otherField));
 
         private RecordedReply[]? Find(string name) => Array.Find(Fields, field => field[0].Text == name);

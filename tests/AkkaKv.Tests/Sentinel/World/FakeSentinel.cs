@@ -154,21 +154,21 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
             case SendCommand send:
                 Send(send);
                 break;
-            case Persist persist:
+            case PersistMasterState persist:
                 WriteCount++;
                 WriteDown(persist.State);
                 break;
             // Without a cluster the message has no receiver.
-            case TellPeer { Message: var message } when voters is null:
+            case SendToPeerSentinel { Message: var message } when voters is null:
                 Checked(message);
                 break;
-            case TellPeers { Message: var message } when voters is null:
+            case BroadcastToSentinels { Message: var message } when voters is null:
                 Checked(message);
                 break;
-            case TellPeer tell:
+            case SendToPeerSentinel tell:
                 world.Deliver(Id, tell.PeerId, Checked(tell.Message));
                 break;
-            case TellPeers tell:
+            case BroadcastToSentinels tell:
                 world.Broadcast(Id, Checked(tell.Message));
                 break;
             case PublishEvent { Level: EventLevel.Verbose }:

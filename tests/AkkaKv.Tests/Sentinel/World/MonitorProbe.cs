@@ -10,7 +10,7 @@ internal sealed class MonitorProbe
     private readonly SentinelOutbox _outbox = new();
 
     public MonitorProbe(
-        int quorum = 1, DeclaredVoters? voters = null, MasterState? restored = null, long downAfterMs = 1000, bool areFound = false, IBeacons? beacons = null)
+        int quorum = 1, DeclaredVoters? voters = null, MasterState? restored = null, long downAfterMs = 1000, bool areFound = false, IProcessLivenessBeacons? beacons = null)
     {
         Monitor = new MasterMonitor(
             new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)),
@@ -72,9 +72,9 @@ internal sealed class MonitorProbe
         Feed(TimePassed.Instance);
         Feed(new LinkOpened(LastLink));
         Pong();
-        return Feed(new ReplyArrived(LastLink, CommandTag.Info, ReplyKind.Text, info));
+        return Feed(new ReplyArrived(LastLink, SentCommandPurpose.Info, ReplyKind.Text, info));
     }
 
     public MonitorProbe Pong(string text = "PONG", ReplyKind kind = ReplyKind.Status) =>
-        Feed(new ReplyArrived(LastLink, CommandTag.Ping, kind, text));
+        Feed(new ReplyArrived(LastLink, SentCommandPurpose.Ping, kind, text));
 }

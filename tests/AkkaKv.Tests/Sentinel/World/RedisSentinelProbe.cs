@@ -87,13 +87,13 @@ internal sealed class RedisSentinelProbe
 
     private void Answer(SendCommand send)
     {
-        if (send.Tag == CommandTag.Ping)
+        if (send.Tag == SentCommandPurpose.Ping)
         {
-            Feed(new ReplyArrived(send.Link, CommandTag.Ping, ReplyKind.Status, "PONG"));
+            Feed(new ReplyArrived(send.Link, SentCommandPurpose.Ping, ReplyKind.Status, "PONG"));
         }
-        else if (send.Tag == CommandTag.Info)
+        else if (send.Tag == SentCommandPurpose.Info)
         {
-            Feed(new ReplyArrived(send.Link, CommandTag.Info, ReplyKind.Text, "run_id:aaaa\r\nrole:master\r\n"));
+            Feed(new ReplyArrived(send.Link, SentCommandPurpose.Info, ReplyKind.Text, "run_id:aaaa\r\nrole:master\r\n"));
         }
     }
 }

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
 /// <summary>Why a filter was refused.</summary>
-internal enum FilterProblem
+internal enum FilterCompileError
 {
     None,
     Syntax,
@@ -47,12 +47,12 @@ internal sealed class FilterProgram
     /// <summary>Compiles a filter expression, replacing the previous program.</summary>
     /// <param name="text">The text of VSIM's FILTER expression.</param>
     /// <param name="errorAt">Where a syntax error is. As in Redis, only a malformed token has a position other than 0.</param>
-    public FilterProblem Compile(ReadOnlySpan<byte> text, out int errorAt)
+    public FilterCompileError Compile(ReadOnlySpan<byte> text, out int errorAt)
     {
         errorAt = 0;
         if (text.Length > LengthMax)
         {
-            return FilterProblem.TooLong;
+            return FilterCompileError.TooLong;
         }
 
         Reset(text);
@@ -61,13 +61,13 @@ internal sealed class FilterProgram
         {
             if (_tokens.Count > TokensMax)
             {
-                return FilterProblem.TooManyTokens;
+                return FilterCompileError.TooManyTokens;
             }
 
             if (!lexer.TryRead(out FilterToken token))
             {
                 errorAt = lexer.Position < text.Length ? lexer.Position : 0;
-                return FilterProblem.Syntax;
+                return FilterCompileError.Syntax;
             }
 
             _tokens.Add(token);
@@ -75,10 +75,10 @@ internal sealed class FilterProgram
 
         if (TryParse(level: 1, depth: 0) && _tokens[_next].Symbol == FilterSymbol.End)
         {
-            return FilterProblem.None;
+            return FilterCompileError.None;
         }
 
-        return _isTooDeep ? FilterProblem.TooDeep : FilterProblem.Syntax;
+        return _isTooDeep ? FilterCompileError.TooDeep : FilterCompileError.Syntax;
     }
 
     /// <summary>How tightly a binary operator binds; 0 for other tokens.</summary>

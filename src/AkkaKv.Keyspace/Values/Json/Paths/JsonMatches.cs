@@ -7,7 +7,7 @@ public sealed class JsonMatches
 
     private readonly Comparison<int> _inEditOrder;
     private readonly Comparison<int> _byParent;
-    private Match[] _matches = new Match[16];
+    private JsonPathMatch[] _matches = new JsonPathMatch[16];
     private int[] _positions = new int[64];
     private int[] _order = new int[16];
     private int _positionCount;
@@ -93,7 +93,7 @@ public sealed class JsonMatches
         Clear();
         if (_matches.Length > KeptLength || _positions.Length > 8 * KeptLength)
         {
-            (_matches, _positions, _order) = (new Match[KeptLength], new int[8 * KeptLength], new int[KeptLength]);
+            (_matches, _positions, _order) = (new JsonPathMatch[KeptLength], new int[8 * KeptLength], new int[KeptLength]);
         }
     }
 
@@ -111,7 +111,7 @@ public sealed class JsonMatches
             Array.Resize(ref _positions, (int)Math.Min(2L * (_positionCount + location.Length), Array.MaxLength));
         }
 
-        _matches[Count++] = new Match(value, _positionCount, location.Length);
+        _matches[Count++] = new JsonPathMatch(value, _positionCount, location.Length);
         foreach (int position in location)
         {
             _positions[_positionCount++] = position;
@@ -124,5 +124,5 @@ public sealed class JsonMatches
         return common < first.Length && common < second.Length ? first[common] - second[common] : first.Length - second.Length;
     }
 
-    private readonly record struct Match(JsonValue Value, int Start, int Depth);
+    private readonly record struct JsonPathMatch(JsonValue Value, int Start, int Depth);
 }

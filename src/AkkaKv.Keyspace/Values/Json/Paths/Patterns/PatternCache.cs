@@ -16,7 +16,7 @@ internal sealed class PatternCache(PathBudget budget)
     private const int ForeignStatesMax = 1 << 19;
 
     // The cached regular expressions, most recently used first.
-    private readonly List<Pattern> _patterns = [];
+    private readonly List<CachedRegex> _patterns = [];
     private readonly PatternMatcher _matcher = new(budget);
 
     /// <summary>How many patterns at the front of the cache the current command's budget has already been charged for.</summary>
@@ -27,7 +27,7 @@ internal sealed class PatternCache(PathBudget budget)
     /// <summary>Whether <paramref name="pattern"/> occurs in <paramref name="text"/>. As in RedisJSON, an invalid pattern occurs nowhere.</summary>
     public bool IsMatch(ReadOnlySpan<byte> text, ReadOnlySpan<byte> pattern) => Find(pattern)?.States is { } states && _matcher.IsMatch(states, text);
 
-    private Pattern? Find(ReadOnlySpan<byte> source)
+    private CachedRegex? Find(ReadOnlySpan<byte> source)
     {
         int index = 0;
         while (index < _patterns.Count && !(_patterns[index].IsLimited == budget.IsLimited && source.SequenceEqual(_patterns[index].Source)))
@@ -42,7 +42,7 @@ internal sealed class PatternCache(PathBudget budget)
             return null;
         }
 
-        Pattern? pattern = index < _patterns.Count ? _patterns[index] : Compile(source);
+        CachedRegex? pattern = index < _patterns.Count ? _patterns[index] : Compile(source);
         if (pattern is null)
         {
             return null;
@@ -58,7 +58,7 @@ internal sealed class PatternCache(PathBudget budget)
         return isPaid || budget.TrySpend(pattern.Size) ? pattern : null;
     }
 
-    private Pattern? Compile(ReadOnlySpan<byte> source)
+    private CachedRegex? Compile(ReadOnlySpan<byte> source)
     {
         var compiler = new PatternCompiler(Encoding.UTF8.GetString(source), budget.IsLimited ? JsonPathLimits.PatternStatesMax : ForeignStatesMax);
         PatternState[]? states = compiler.Compile();
@@ -68,8 +68,8 @@ internal sealed class PatternCache(PathBudget budget)
             return null;
         }
 
-        return new Pattern(source.ToArray(), budget.IsLimited, states, compiler.Size);
+        return new CachedRegex(source.ToArray(), budget.IsLimited, states, compiler.Size);
     }
 
-    private sealed record Pattern(byte[] Source, bool IsLimited, PatternState[]? States, long Size);
+    private sealed record CachedRegex(byte[] Source, bool IsLimited, PatternState[]? States, long Size);
 }

@@ -33,7 +33,7 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
     private static readonly CharacterSet AnyCharacter = new(_ => true, 0);
     private static readonly CharacterSet AnyButLineFeed = new(rune => rune.Value != '\n', 0);
 
-    private readonly PatternText _text = new(pattern);
+    private readonly RegexSyntaxReader _text = new(pattern);
     private readonly List<PatternState> _states = [];
     private long _removed;
     private bool _isMultiline;
@@ -132,7 +132,7 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
     private void ReadGroup(int depth)
     {
         (bool, bool, bool, bool) outer = (_text.IgnoresCase, _isMultiline, _dotMatchesAll, _ignoresBlanks);
-        if (depth > PatternText.NestingMax || _text.Accept("?<=") || _text.Accept("?<!"))
+        if (depth > RegexSyntaxReader.NestingMax || _text.Accept("?<=") || _text.Accept("?<!"))
         {
             _text.Fail();
         }

@@ -1,0 +1,30 @@
+namespace AkkaKv.Backup.Archives;
+
+/// <summary>Helpers for concurrent calls to a store.</summary>
+internal static class ConcurrentStoreCalls
+{
+    /// <summary>Waits for a call whose outcome no longer matters.</summary>
+    public static async Task SettleAsync(Task call)
+    {
+        try
+        {
+            await call;
+        }
+        catch (Exception e) when (e is BackupException or OperationCanceledException)
+        {
+            // The failure is ignored, because the caller is already ending for another reason.
+        }
+    }
+
+    /// <summary>Makes a call for each item, several at once. The results have the order of the items.</summary>
+    public static async Task<List<TResult>> MapAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> call)
+    {
+        var results = new List<TResult>();
+        foreach (var chunk in items.Chunk(ArchiveFiles.Parallelism))
+        {
+            results.AddRange(await Task.WhenAll(chunk.Select(call)));
+        }
+
+        return results;
+    }
+}

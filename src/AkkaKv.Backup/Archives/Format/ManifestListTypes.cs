@@ -1,0 +1,50 @@
+namespace AkkaKv.Backup.Archives.Format;
+
+/// <summary>Describes one type of paged list: the number of items per page, their search keys, and how items are validated when read.</summary>
+internal sealed record PagedListType<T>(int PageItems, Func<T, (long Min, long Max)> Keys, Func<T, bool> IsValidItem)
+{
+    private const int LevelMax = 16;
+
+    public bool IsValid(PagedList<T> list) =>
+        list.Pages.All(page => page.Level is >= 0 and <= LevelMax && page.Min <= page.Max && ManifestListTypes.IsValid(page.File, ManifestJson.BytesMax))
+            && list.Items.All(IsValidItem);
+}
+
+/// <summary>The types of paged lists in a backup manifest.</summary>
+internal static class ManifestListTypes
+{
+    /// <summary>The largest valid offset or size, chosen so that their sums cannot overflow.</summary>
+    private const long OffsetMax = 1L << 60;
+
+    public static PagedListType<RestorePoint> Points { get; } = new(
+        256, point => (point.TimeMs, point.TimeMs), point => IsTime(point.TimeMs) && point.Shards.All(shard => IsOffset(shard.Offset)));
+
+    public static PagedListType<RestorePeriod> Periods { get; } = new(
+        64, period => (period.FromMs, period.ToMs), period => IsTime(period.FromMs) && IsTime(period.ToMs));
+
+    public static PagedListType<LogSegment> Segments { get; } = new(
+        32, segment => (segment.Offset, segment.End() - 1),
+        segment => IsOffset(segment.Offset) && segment.File.Bytes > 0 && IsValid(segment.File, LogSegment.BytesMax));
+
+    public static PagedListType<DatabaseEvent> Events { get; } = new(
+        64, item => (item.Offset, item.Offset), item => IsTime(item.TimeMs) && item.Databases.All(database => database >= 0));
+
+    public static PagedListType<StoredChain> Chains { get; } = new(
+        16, chain => (ArchiveNames.KeyOf(chain.Id), ArchiveNames.KeyOf(chain.Id)), IsValid);
+
+    public static bool IsValid(Manifest manifest) =>
+        manifest is { Sequence: > 0, Run: > 0 } && (manifest.Points.Items.Length > 0 || manifest.Points.Pages.Length == 0)
+        && Points.IsValid(manifest.Points) && Periods.IsValid(manifest.Periods) && Chains.IsValid(manifest.EndedChains)
+        && manifest.Chains.All(IsValid) && manifest.Chains.DistinctBy(chain => chain.Id).Count() == manifest.Chains.Length;
+
+    public static bool IsValid(StoredFile file, long bytesMax) => ArchiveNames.IsFile(file.Name) && file.Bytes >= 0 && file.Bytes <= bytesMax;
+
+    private static bool IsValid(StoredChain chain) =>
+        ArchiveNames.IsChainId(chain.Id) && IsValid(chain.Base, OffsetMax) && IsOffset(chain.BaseOffset) && IsOffset(chain.End.Offset)
+            && chain.BaseOffset <= chain.End.Offset
+        && Segments.IsValid(chain.Log) && Events.IsValid(chain.Events);
+
+    private static bool IsOffset(long offset) => offset is >= 0 and <= OffsetMax;
+
+    private static bool IsTime(long timeMs) => timeMs >= 0 && timeMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+}

@@ -1,0 +1,58 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace AkkaKv.Backup.Archives.Format;
+
+/// <summary>
+/// Consecutive points with the same chains, slots and users. A row has the time, 1 if the point is ordered or else 0, and the offset of each chain.
+/// </summary>
+internal sealed record RestorePointGroup(string[] Chains, string[] Slots, string[] Users, List<long[]> Rows);
+
+/// <summary>Converts restore points to and from JSON, as <see cref="RestorePointGroup"/>s.</summary>
+internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
+{
+    private const int FirstOffset = 2;
+
+    public override RestorePoint[] Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        var points = new List<RestorePoint>();
+        foreach (var group in JsonSerializer.Deserialize(ref reader, ManifestJsonContext.Default.ListRestorePointGroup)!)
+        {
+            var slots = Array.ConvertAll(group.Slots, text => SlotSet.TryParse(text, out var set) ? set : throw new JsonException());
+            if (slots.Length != group.Chains.Length || !group.Chains.All(ArchiveNames.IsChainId)
+                || group.Rows.Any(row => row.Length != FirstOffset + slots.Length))
+            {
+                throw new JsonException();
+            }
+
+            foreach (var row in group.Rows)
+            {
+                points.Add(new RestorePoint(
+                    row[0], [.. group.Chains.Select((chain, i) => new ShardPosition(chain, row[FirstOffset + i], slots[i]))], row[1] == 1, group.Users));
+            }
+        }
+
+        return [.. points];
+    }
+
+    public override void Write(Utf8JsonWriter writer, RestorePoint[] value, JsonSerializerOptions options)
+    {
+        var groups = new List<RestorePointGroup>();
+        foreach (var (i, point) in value.Index())
+        {
+            if (i == 0 || !HaveSameGroup(value[i - 1], point))
+            {
+                groups.Add(new RestorePointGroup(
+                    [.. point.Shards.Select(shard => shard.ChainId)], [.. point.Shards.Select(shard => shard.Slots.ToString())], [.. point.Users], []));
+            }
+
+            groups[^1].Rows.Add([point.TimeMs, point.IsOrdered ? 1 : 0, .. point.Shards.Select(shard => shard.Offset)]);
+        }
+
+        JsonSerializer.Serialize(writer, groups, ManifestJsonContext.Default.ListRestorePointGroup);
+    }
+
+    private static bool HaveSameGroup(RestorePoint a, RestorePoint b) =>
+        a.Users.SequenceEqual(b.Users) && a.Shards.Select(shard => (shard.ChainId, shard.Slots))
+            .SequenceEqual(b.Shards.Select(shard => (shard.ChainId, shard.Slots)));
+}

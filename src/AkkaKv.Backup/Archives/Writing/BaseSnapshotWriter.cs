@@ -1,0 +1,95 @@
+using System.Security.Cryptography;
+using AkkaKv.Backup.Archives.Format;
+using AkkaKv.Backup.Stores;
+
+namespace AkkaKv.Backup.Archives.Writing;
+
+/// <summary>Uploads one part of a base while the next is filled.</summary>
+internal sealed class BaseSnapshotWriter(ArchiveFiles files, string chainId, Action<StoredFile> completed, Action<Task> discarding, CancellationToken closed)
+    : IBaseSnapshotWriter
+{
+    private readonly IUpload _upload = files.Store.BeginUpload($"{ArchiveNames.FolderOf(chainId)}/{ArchiveNames.Base}");
+    private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+    private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(closed);
+    private PooledBytes _filling = new();
+    private PooledBytes _sent = new();
+    private Task _sending = Task.CompletedTask;
+    private int _parts;
+    private long _length;
+    private bool _isFinished;
+
+    public string ChainId => chainId;
+
+    public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop)
+    {
+        while (!bytes.IsEmpty)
+        {
+            if (_filling.Length == _upload.SizeOfPart(_parts))
+            {
+                await WaitForPartAsync(stop);
+                _sending = SendAsync(_upload.WriteAsync);
+            }
+
+            var count = Math.Min(bytes.Length, _upload.SizeOfPart(_parts) - _filling.Length);
+            _filling.Append(bytes.Span[..count]);
+            bytes = bytes[count..];
+        }
+    }
+
+    public async Task CompleteAsync(CancellationToken stop)
+    {
+        await WaitForPartAsync(stop);
+        _sending = SendAsync(_upload.CompleteAsync);
+        await WaitForPartAsync(stop);
+        _isFinished = true;
+        completed(new StoredFile(ArchiveNames.Base, _length, Convert.ToHexStringLower(_hash.GetCurrentHash())));
+        Release();
+    }
+
+    public void Dispose()
+    {
+        if (_isFinished)
+        {
+            return;
+        }
+
+        _isFinished = true;
+        _ended.Cancel();
+        discarding(DiscardAsync());
+    }
+
+    private async Task WaitForPartAsync(CancellationToken stop)
+    {
+        using var stopping = stop.Register(() => _ended.Cancel());
+        await _sending;
+        if (_ended.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(stop);
+        }
+    }
+
+    private Task SendAsync(Func<ReadOnlyMemory<byte>, CancellationToken, Task> send)
+    {
+        (_filling, _sent) = (_sent, _filling);
+        _filling.Clear();
+        var (part, stop) = (_sent.Memory, _ended.Token);
+        (_parts, _length) = (_parts + 1, _length + part.Length);
+        return Task.WhenAll(files.Loop.OffloadAsync(() => _hash.AppendData(part.Span)), files.Retries.RunAsync(() => send(part, stop), stop, _upload));
+    }
+
+    private async Task DiscardAsync()
+    {
+        await ConcurrentStoreCalls.SettleAsync(_sending);
+        await _upload.AbortAsync();
+        Release();
+        await ConcurrentStoreCalls.SettleAsync(files.Store.DeleteFolderAsync(ArchiveNames.FolderOf(chainId), closed));
+    }
+
+    private void Release()
+    {
+        _filling.Release();
+        _sent.Release();
+        _hash.Dispose();
+        _ended.Dispose();
+    }
+}

@@ -1,0 +1,39 @@
+using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Search;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>Marks the target as incomplete before any slots are cleared, so that a promotion can tell an interrupted rebuild.</summary>
+internal sealed class IncompleteMarkingTarget(ClusterTarget target, JobProgress progress) : ITarget
+{
+    /// <summary>How many times slots were cleared on the target.</summary>
+    public long Clears { get; private set; }
+
+    public bool IsFull => target.IsFull;
+
+    public void Write(int database, in Arguments command) => target.Write(database, command);
+
+    public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => target.WriteString(database, key, value);
+
+    public ValueTask MakeRoomAsync(CancellationToken stop) => target.MakeRoomAsync(stop);
+
+    public Task BroadcastAsync(OwnedArguments command, CancellationToken stop) => target.BroadcastAsync(command, stop);
+
+    public Task SetIndexesAsync(IndexSet indexes, CancellationToken stop) => target.SetIndexesAsync(indexes, stop);
+
+    public Task<SlotSet> CommitAsync(CancellationToken stop) => target.CommitAsync(stop);
+
+    public async Task ClearAsync(SlotSet slots, int? database, CancellationToken stop)
+    {
+        Clears++;
+        progress.CompleteUntilMs = null;
+        if (progress.Phase != "loading")
+        {
+            progress.Begin("loading");
+        }
+
+        await target.SetCompleteAsync(false, stop);
+        await target.ClearAsync(slots, database, stop);
+    }
+}

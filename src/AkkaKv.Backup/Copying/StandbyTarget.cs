@@ -1,0 +1,161 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Replay;
+using AkkaKv.Backup.Targets;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>The target of a copy, and the restore point of the work archive that the target holds. Nothing is written to the target before there is a point to apply.</summary>
+/// <param name="loop">The job's event loop.</param>
+/// <param name="target">The cluster that the copy writes to.</param>
+/// <param name="sourceName">The source's description, which every copy from that source writes into the target's mark keys.</param>
+/// <param name="options">The copy's options, which say what the first load may remove.</param>
+/// <param name="progress">The job's progress.</param>
+internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, string sourceName, CopyOptions options, JobProgress progress)
+{
+    public const string Job = "copy";
+
+    private readonly IncompleteMarkingTarget _marking = new(target, progress);
+    private readonly AclUserCopier _users = new(loop, target);
+    private IReadOnlyList<string> _sentUsers = [];
+    private TargetState? _state;
+    private Replayer? _replayer;
+    private long _completedClears = -1;
+
+    /// <summary>The restore point that the target holds; null while the target is between points or in an unknown state.</summary>
+    public RestorePoint? Applied { get; private set; }
+
+    public bool HasBegun { get; private set; }
+
+    /// <summary>How many times a restore point was applied to the target.</summary>
+    public long Steps { get; private set; }
+
+    /// <summary>
+    /// Whether the operator has allowed the next step to remove the target's keys. On a standby, --replace alone is not enough: it may be left over from the
+    /// first start.
+    /// </summary>
+    public bool MayReplace => options.Replaces && !HasBegun && (options.Forces || _state?.Mark is not { Job: Job });
+
+    /// <summary>A counter that changes whenever slots are rebuilt on the target.</summary>
+    public long Clears => _marking.Clears;
+
+    public async Task<long> CountKeysAsync(CancellationToken stop) => (await target.InspectAsync(stop)).Keys;
+
+    /// <summary>Refuses a target that this copy may not overwrite. Returns the name of the point at which a former run was stopped, if any.</summary>
+    public async Task<string?> AdmitAsync(CancellationToken stop)
+    {
+        var former = _state;
+        _state = await target.InspectAsync(stop);
+        if (_state.Mark is { Job: Job } own && own.Description == sourceName)
+        {
+            return own.SuspendedAt;
+        }
+
+        if (former?.Mark is not null && _state.Mark is null)
+        {
+            throw TargetOwnership.MarksAreGone(Job);
+        }
+
+        if (!options.Replaces && _state.Mark is { } mark)
+        {
+            throw new BackupException(BackupFailureKind.InUse,
+                $"The target belongs to a {mark.Job} from {mark.Description}, but this source is {sourceName}. Add --replace to remove the target's data.");
+        }
+
+        if (!options.Replaces && _state.Keys > 0)
+        {
+            throw new BackupException(BackupFailureKind.InUse, $"The target has {_state.Keys} keys. Add --replace to remove them.");
+        }
+
+        return null;
+    }
+
+    /// <summary>Sets the archive from which all further restore points are read.</summary>
+    public void Attach(IArchiveReader archive, RestorePoint? applied)
+    {
+        (_replayer, Applied) = (new Replayer(loop, archive, _marking, progress), applied);
+        if (applied is not null)
+        {
+            (_sentUsers, progress.CompleteUntilMs) = (applied.Users, applied.TimeMs);
+        }
+    }
+
+    public async Task AdvanceAsync(RestorePoint point, CancellationToken stop)
+    {
+        if (!HasBegun)
+        {
+            await BeginAsync(stop);
+        }
+
+        var from = Applied;
+        Applied = null;
+        if (from is null)
+        {
+            await _marking.ClearAsync(SlotSet.All, null, stop);
+        }
+
+        await _replayer!.AdvanceAsync(from, point, stop);
+        await CompleteAsync(point, stop);
+    }
+
+    /// <summary>Rewrites the given slots, the functions and the users on the target.</summary>
+    public async Task RebuildAsync(SlotSet slots, CancellationToken stop)
+    {
+        var point = Applied!;
+        Applied = null;
+        await _marking.ClearAsync(slots, null, stop);
+        await _replayer!.FillAsync(point, slots, stop);
+        await CompleteAsync(point, stop);
+    }
+
+    /// <summary>While no new point arrives: detects a promotion, and rebuilds any data that the target has lost.</summary>
+    public Task WatchAsync(CancellationToken stop) =>
+        !HasBegun ? AdmitAsync(stop) : Applied is { } point ? AdvanceAsync(point, stop) : target.CommitAsync(stop);
+
+    /// <summary>Writes to every shard, so that the next step detects any data loss up to now.</summary>
+    public Task ProbeAsync(CancellationToken stop) => target.SetCompleteAsync(true, stop);
+
+    /// <summary>Records the applied restore point, if any, on the target, so that the copy's next run can continue from it.</summary>
+    public Task SuspendAsync(CancellationToken stop) =>
+        HasBegun && Applied is { } point ? target.SuspendAsync(WorkArchive.NameOf(point), stop) : Task.CompletedTask;
+
+    /// <summary>Releases the copy's target for normal use. After a transient failure the target is still a standby.</summary>
+    public async Task FinishAsync(CancellationToken stop)
+    {
+        Applied = null;
+        try
+        {
+            await target.FinishAsync(stop);
+        }
+        catch (BackupException e) when (e.IsTransient)
+        {
+            await target.BeginAsync(stop);
+            throw;
+        }
+    }
+
+    private async Task BeginAsync(CancellationToken stop)
+    {
+        // Check the target again, because reading the source may have taken a long time.
+        var suspendedAt = await AdmitAsync(stop);
+        if (Applied is not null && suspendedAt != WorkArchive.NameOf(Applied))
+        {
+            Applied = null;
+        }
+
+        await target.BeginAsync(stop);
+        HasBegun = true;
+    }
+
+    private async Task CompleteAsync(RestorePoint point, CancellationToken stop)
+    {
+        // A shard that has lost keys may have lost users too.
+        if (_completedClears != Clears || !_sentUsers.SequenceEqual(point.Users))
+        {
+            await _users.ApplyAsync(_sentUsers, point.Users, _state!, stop);
+            await target.SetCompleteAsync(true, stop);
+        }
+
+        Steps++;
+        (Applied, _sentUsers, _completedClears, progress.CompleteUntilMs) = (point, point.Users, Clears, point.TimeMs);
+    }
+}

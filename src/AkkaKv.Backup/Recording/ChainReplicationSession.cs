@@ -1,0 +1,232 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>One connection of a <see cref="ChainRecorder"/>: PSYNC, a base if the master sends one, and the stream until the link breaks.</summary>
+internal sealed class ChainReplicationSession(RecordingRun run, ChainRecorder feed, HostPort master, CancellationToken stop) : IDisposable
+{
+    private const long StreamStallMaxMs = 10_000;
+    private const long StoreStallMaxMs = 30_000;
+    private const long PollMs = 10;
+    private const int SmallInputBytes = 4 << 10;
+
+    private readonly CancellationTokenSource _dropped = CancellationTokenSource.CreateLinkedTokenSource(stop);
+    private readonly EventLoopSignal _changed = new(run.Loop);
+    private ServerConnection? _connection;
+    private UnarchivedStreamBuffer? _stream;
+    private long _synchronizedAt;
+    private long _advancedAt;
+    private long? _streamingSince;
+    private long? _storingSince;
+
+    public bool IsStreaming => _streamingSince is not null && !_dropped.IsCancellationRequested;
+
+    public bool Awaits(Checkpoint checkpoint) => IsStreaming && _stream!.Awaits(checkpoint);
+
+    public void Commit(Checkpoint checkpoint)
+    {
+        // The first PSYNC changes a master's id, so only a later checkpoint proves that the history has changed.
+        if (checkpoint.Master != master || (_stream is not null && checkpoint.AskedAt > _synchronizedAt && checkpoint.ReplicationId != _stream.ReplicationId))
+        {
+            Drop("the shard has a new master");
+        }
+
+        if (_stream is null || _dropped.IsCancellationRequested)
+        {
+            return;
+        }
+
+        var now = run.Loop.NowMs;
+        if (!_stream.IsBehind)
+        {
+            _advancedAt = now;
+        }
+
+        _stream.Commit(checkpoint);
+        _changed.Notify();
+
+        // Drop a stalled link, because the master buffers the unread stream in memory.
+        if (now - _storingSince > StoreStallMaxMs || (IsStreaming && now - _advancedAt > StreamStallMaxMs))
+        {
+            Drop(_storingSince is not null || run.Writer.IsFull
+                ? "the store takes no data, so the link is closed to spare the master"
+                : $"{master} sends no data");
+        }
+    }
+
+    /// <summary>Runs the replication link until it ends. Throws only for a stop, or if retrying cannot help.</summary>
+    public async Task RunAsync()
+    {
+        var dropped = _dropped.Token;
+        try
+        {
+            _connection = await ServerConnection.OpenAsync(run.Loop, run.Access, master, dropped);
+            var link = new PassiveReplicaLink(run.Loop, _connection) { Preparing = () => run.ProgressedAt = run.Loop.NowMs };
+            await link.SynchronizeAsync(feed.Log?.End, dropped);
+            _synchronizedAt = run.Loop.NowMs;
+            var start = link.SnapshotOffset is { } offset
+                ? new StreamPosition(link.ReplicationId, offset, 0)
+                : feed.Log!.End with { ReplicationId = link.ReplicationId };
+            _stream = new UnarchivedStreamBuffer(start);
+            run.Watch(link.KeepAliveAsync(dropped));
+            if (link.SnapshotOffset is not null)
+            {
+                await StoreBaseAsync(link, _stream, start, dropped);
+            }
+
+            link.BeginStream();
+            _streamingSince = _advancedAt = run.Loop.NowMs;
+            run.Watch(ReceiveAsync(_connection, _stream, dropped));
+            await AppendAsync(_stream, feed.Log!, dropped);
+        }
+        catch (BackupException e) when (MayRetry(e))
+        {
+            Drop(e.Message);
+        }
+        catch (InvalidDataException e)
+        {
+            Abandon(e);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            // Drop has already reported why the link ended.
+        }
+    }
+
+    public void Dispose()
+    {
+        _connection?.Dispose();
+        _dropped.Cancel();
+        _dropped.Dispose();
+    }
+
+    /// <summary>Whether to retry after a failure. The archive writer throws only after its own retries; a continuous backup then takes a failed base again, but a failed append is final.</summary>
+    private bool MayRetry(BackupException failure) =>
+        _stream is null ? run.MayRetry(failure) : failure.IsTransient && _streamingSince is null && (run.IsContinuous || _storingSince is null);
+
+    /// <summary>
+    /// A dropped link does not cancel a write to the store. The session lasts until the store answers, so no further snapshot is requested while it is down.
+    /// </summary>
+    private async Task StoreBaseAsync(PassiveReplicaLink link, UnarchivedStreamBuffer stream, StreamPosition start, CancellationToken dropped)
+    {
+        feed.BeginBase(master);
+        _storingSince = run.Loop.NowMs;
+        using var writer = run.Writer.BeginBase(feed.Shard, start.ReplicationId, start.Offset);
+        _storingSince = null;
+        feed.BytesLeft = link.EstimatedBytes;
+        var bytes = await link.ReadSnapshotAsync(WriteAsync, dropped);
+        feed.BytesLeft = 0;
+
+        // Wait for a checkpoint, because the snapshot may have writes that a failover will undo.
+        while (!stream.IsBehind)
+        {
+            await _changed.WaitAsync(dropped);
+        }
+
+        _storingSince = run.Loop.NowMs;
+        await writer.CompleteAsync(stop);
+        _storingSince = null;
+        feed.Adopt(new BackupChain(writer.ChainId, feed.Shard, start.Offset, bytes, start, null, []));
+
+        async ValueTask WriteAsync(ReadOnlyMemory<byte> piece)
+        {
+            await run.WaitForHoldAsync(dropped);
+            _storingSince = run.Loop.NowMs;
+            await writer.WriteAsync(piece, stop);
+            _storingSince = null;
+            run.ProgressedAt = run.Loop.NowMs;
+            run.Progress.DoneBytes += piece.Length;
+            feed.BytesLeft = Math.Max(0, feed.BytesLeft - piece.Length);
+        }
+    }
+
+    private async Task ReceiveAsync(ServerConnection connection, UnarchivedStreamBuffer stream, CancellationToken dropped)
+    {
+        try
+        {
+            while (true)
+            {
+                await run.WaitForHoldAsync(dropped);
+                var count = connection.Input.Count;
+                stream.Receive(connection.Input);
+                connection.Consume(count);
+                if (stream.IsBehind)
+                {
+                    _changed.Notify();
+                }
+
+                // No checkpoint is waiting for the stream's bytes yet, and fewer, larger reads cost both sides less.
+                if (!stream.IsBehind && count < SmallInputBytes)
+                {
+                    await _changed.WaitAsync(PollMs, dropped);
+                }
+
+                while (!stream.WantsInput)
+                {
+                    await _changed.WaitAsync(dropped);
+                }
+
+                await connection.ReceiveAsync(dropped);
+            }
+        }
+        catch (BackupException e)
+        {
+            Drop(e.Message);
+        }
+        catch (InvalidDataException e)
+        {
+            Abandon(e);
+        }
+    }
+
+    private async Task AppendAsync(UnarchivedStreamBuffer stream, ChainLog log, CancellationToken dropped)
+    {
+        while (true)
+        {
+            while (!stream.CanAppend)
+            {
+                await _changed.WaitAsync(dropped);
+            }
+
+            await run.WaitForHoldAsync(dropped);
+            dropped.ThrowIfCancellationRequested();
+            if (run.Writer.IsFull)
+            {
+                await run.Loop.DelayAsync(PollMs, dropped);
+                continue;
+            }
+
+            var before = log.End.Offset;
+            if (stream.Append(log, run.Writer)?.AskedAt >= _streamingSince)
+            {
+                feed.NoteCaughtUp();
+            }
+
+            run.Progress.DoneBytes += log.End.Offset - before;
+            _advancedAt = run.Loop.NowMs;
+            _changed.Notify();
+            await Task.Yield();
+        }
+    }
+
+    /// <summary>Ends the chain after an unreadable stream. PSYNC would resend the same bytes; only a new base skips them.</summary>
+    private void Abandon(InvalidDataException cause)
+    {
+        Drop($"the stream of {master} cannot be recorded, because {cause.Message}");
+        feed.EndChain();
+    }
+
+    private void Drop(string reason)
+    {
+        if (_dropped.IsCancellationRequested)
+        {
+            return;
+        }
+
+        run.Report(feed.Topic, reason);
+        _dropped.Cancel();
+        _connection?.Dispose();
+    }
+}

@@ -1,0 +1,152 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>A replica's side of PSYNC that announces no port and acknowledges only offset 0, so that no server promotes it or counts it for WAIT.</summary>
+internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection connection)
+{
+    private const int LineLengthMax = 1024;
+    private const long SnapshotSilenceMaxMs = 60_000;
+
+    /// <summary>The interval between keepalive ACKs. It is short, because Redis starts the stream at the first ACK after its snapshot process has ended.</summary>
+    private const long KeepAliveMs = 250;
+
+    private readonly List<UpstreamEffect> _pieces = [];
+    private bool _isStreaming;
+    private bool _knowsVersions;
+
+    /// <summary>Called about once a second while the master prepares a snapshot.</summary>
+    public Action? Preparing { get; init; }
+
+    public string ReplicationId { get; private set; } = "";
+
+    /// <summary>The offset of the snapshot that follows; null: the master continues the stream.</summary>
+    public long? SnapshotOffset { get; private set; }
+
+    /// <summary>The snapshot's size, estimated from the master's memory use; 0: unknown.</summary>
+    public long EstimatedBytes { get; private set; }
+
+    public async Task SynchronizeAsync(StreamPosition? from, CancellationToken stop)
+    {
+        var memory = await connection.CallAsync(["INFO", "memory"], stop);
+        if (long.TryParse(MasterProbe.FindField(memory.Text, "used_memory_dataset"), CultureInfo.InvariantCulture, out var bytes))
+        {
+            EstimatedBytes = bytes;
+        }
+
+        // Valkey needs REPLCONF version before it sends hash fields that expire. Redis answers with an error.
+        _knowsVersions = !(await connection.CallAsync(["REPLCONF", "version", "9.0.0"], stop)).IsError;
+        await connection.RequireAsync(["REPLCONF", "capa", "eof", "capa", "psync2", "capa", "stream-state", "capa", "observer"], stop);
+        connection.Send("PSYNC", from?.ReplicationId ?? "?", $"{from?.Offset + 1 ?? -1}");
+        connection.SilenceMaxMs = SnapshotSilenceMaxMs;
+        var line = await ReadLineAsync(stop);
+        (ReplicationId, SnapshotOffset) = line.Split(' ') switch
+        {
+            ["+FULLRESYNC", var id, var text] when TryParse(text, out var offset) => (id, offset),
+            ["+CONTINUE", var id] when from is not null => (id, default(long?)),
+            ["+CONTINUE"] when from is not null => (from.ReplicationId, null),
+            _ => throw connection.Refusal("PSYNC", line.TrimStart('-')),
+        };
+    }
+
+    public async Task KeepAliveAsync(CancellationToken stop)
+    {
+        var output = new OutputBuffer();
+        while (true)
+        {
+            await loop.DelayAsync(KeepAliveMs, stop);
+            if (_isStreaming)
+            {
+                Acknowledge();
+                continue;
+            }
+
+            output.Write("\n"u8);
+            connection.Send(output);
+        }
+    }
+
+    /// <summary>Passes the RDB bytes on in pieces, and returns their number.</summary>
+    public async Task<long> ReadSnapshotAsync(Func<ReadOnlyMemory<byte>, ValueTask> write, CancellationToken stop)
+    {
+        var payload = await ReadLineAsync(stop) switch
+        {
+            ['$', 'E', 'O', 'F', ':', .. { Length: SnapshotPayload.MarkLength } mark] => SnapshotPayload.UntilMark(Encoding.Latin1.GetBytes(mark)),
+            ['$', .. var text] when TryParse(text, out var length) => SnapshotPayload.OfLength(length),
+            var line => throw new BackupException(BackupFailureKind.Unreachable, $"{connection.Address} has given up its snapshot: {line}"),
+        };
+        while (!payload.IsComplete)
+        {
+            if (connection.Input.Count == 0)
+            {
+                await connection.ReceiveAsync(stop);
+            }
+
+            var used = payload.Take(connection.Input, _pieces);
+            foreach (var piece in _pieces)
+            {
+                await write(((UpstreamEffect.LoadSnapshotBytes)piece).Bytes);
+            }
+
+            _pieces.Clear();
+            connection.Consume(used);
+        }
+
+        return payload.Read;
+    }
+
+    /// <summary>An idle or paused master may send nothing for long, so from now on only checkpoints reveal a dead link.</summary>
+    public void BeginStream()
+    {
+        _isStreaming = true;
+        connection.SilenceMaxMs = long.MaxValue;
+
+        // Valkey's CLUSTER SETSLOT waits for every replica from version 8 on. The ACK suppresses the reply, which would end the link.
+        if (_knowsVersions)
+        {
+            connection.Send("REPLCONF", "version", "7.2.0", "ACK", "0");
+        }
+        else
+        {
+            Acknowledge();
+        }
+    }
+
+    private void Acknowledge() => connection.Send("REPLCONF", "ACK", "0");
+
+    /// <summary>Skips the empty lines that a master sends while it prepares a snapshot.</summary>
+    private async Task<string> ReadLineAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            var end = connection.Input.AsSpan().IndexOf((byte)'\n');
+            if ((end < 0 ? connection.Input.Count : end) > LineLengthMax)
+            {
+                throw new BackupException(BackupFailureKind.Unreachable, $"{connection.Address} has sent an unexpected reply to PSYNC");
+            }
+
+            if (end < 0)
+            {
+                await connection.ReceiveAsync(stop);
+                continue;
+            }
+
+            var line = Encoding.Latin1.GetString(connection.Input.AsSpan(0, end)).TrimEnd('\r');
+            connection.Consume(end + 1);
+            if (line.Length > 0)
+            {
+                return line;
+            }
+
+            Preparing?.Invoke();
+        }
+    }
+
+    private static bool TryParse(string text, out long number) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
+}

@@ -1,0 +1,119 @@
+using AkkaKv.Backup.Archives;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>The bytes of one link that are not in the archive yet. They wait for a checkpoint of their history, and are dropped with the link.</summary>
+internal sealed class UnarchivedStreamBuffer(StreamPosition start)
+{
+    public const int ReadAheadBytes = 4 << 20;
+
+    /// <summary>The most stream bytes appended in one step, which keeps each step of the event loop short.</summary>
+    private const int StepBytes = 256 << 10;
+
+    private readonly StreamScanner _scanner = new(start.Offset, start.Database);
+    private readonly Queue<Checkpoint> _checkpoints = new();
+    private byte[] _buffer = [];
+    private int _head;
+    private int _length;
+    private int _scanned;
+
+    public string ReplicationId => start.ReplicationId;
+
+    /// <summary>Whether the log has yet to reach a received checkpoint.</summary>
+    public bool IsBehind => _checkpoints.Count > 0;
+
+    public bool CanAppend => _checkpoints.TryPeek(out var next) && (_scanned < _length || next.Offset <= _scanner.Offset);
+
+    /// <summary>Whether to read more of the replication stream. Only a committed command or transaction may exceed the read-ahead limit, because it must be appended whole.</summary>
+    public bool WantsInput => _length < ReadAheadBytes || (IsBehind && !CanAppend);
+
+    public bool Awaits(Checkpoint checkpoint) => _checkpoints.Contains(checkpoint);
+
+    /// <summary>Queues a checkpoint, up to which the stream may be archived. Ignores a checkpoint of another history, or from before the base.</summary>
+    public void Commit(Checkpoint checkpoint)
+    {
+        if (checkpoint.ReplicationId == ReplicationId && checkpoint.Offset >= _scanner.Offset)
+        {
+            _checkpoints.Enqueue(checkpoint);
+        }
+    }
+
+    public void Receive(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length > _buffer.Length - _head - _length)
+        {
+            MakeRoom((long)_length + bytes.Length);
+        }
+
+        bytes.CopyTo(_buffer.AsSpan(_head + _length));
+        _length += bytes.Length;
+    }
+
+    /// <summary>Appends part of the stream towards the next checkpoint, and returns the checkpoint if it was reached. Requires <see cref="CanAppend"/>.</summary>
+    public Checkpoint? Append(ChainLog log, IArchiveWriter writer)
+    {
+        var next = _checkpoints.Peek();
+        var committed = Math.Max(0, next.Offset - _scanner.Offset);
+        _scanned = (int)Math.Min(Math.Min(_length, committed), (long)_scanned + StepBytes);
+        var whole = _scanner.Scan(_buffer.AsSpan(_head, _scanned));
+        if (_scanned == committed && _scanner.Offset != next.Offset)
+        {
+            throw new InvalidDataException("the master's offset is not at the end of a command");
+        }
+
+        var end = new StreamPosition(ReplicationId, _scanner.Offset, _scanner.Database);
+        if (whole > 0)
+        {
+            writer.AppendLog(log.Id, _buffer.AsSpan(_head, whole), end, [.. _scanner.Events.Select(found => Date(found, log.ReachedMs, next))]);
+            _scanner.Events.Clear();
+            Discard(whole);
+        }
+
+        log.End = end;
+        if (end.Offset < next.Offset)
+        {
+            return null;
+        }
+
+        log.ReachedMs = next.TimeMs;
+        next.ReachedBy.Add(log);
+        return _checkpoints.Dequeue();
+    }
+
+    /// <summary>
+    /// Sets an event's time. Operators restore to the moment before an event, so it must be later than every point without the event, and no later than any
+    /// point with it.
+    /// </summary>
+    private static DatabaseEvent Date(DatabaseEvent found, long lastWithoutMs, Checkpoint firstWith)
+    {
+        var ranMs = found.TimeMs == 0 ? firstWith.TimeMs : found.TimeMs - firstWith.ClockSkewMs;
+        return found with { TimeMs = Math.Min(Math.Max(ranMs, lastWithoutMs + 1), firstWith.TimeMs) };
+    }
+
+    private void Discard(int count)
+    {
+        _length -= count;
+        _scanned -= count;
+        _head = _length == 0 ? 0 : _head + count;
+        if (_buffer.Length > 4 * ReadAheadBytes && _length < ReadAheadBytes)
+        {
+            MoveTo(new byte[2 * ReadAheadBytes]);
+        }
+    }
+
+    private void MakeRoom(long needed)
+    {
+        if (needed > Array.MaxLength)
+        {
+            throw new InvalidDataException("a transaction is larger than 2 GB");
+        }
+
+        MoveTo(needed * 3 / 2 <= _buffer.Length ? _buffer : GC.AllocateUninitializedArray<byte>((int)Math.Min(needed * 2, Array.MaxLength)));
+    }
+
+    private void MoveTo(byte[] buffer)
+    {
+        _buffer.AsSpan(_head, _length).CopyTo(buffer);
+        (_buffer, _head) = (buffer, 0);
+    }
+}

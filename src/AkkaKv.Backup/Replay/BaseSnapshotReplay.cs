@@ -1,0 +1,168 @@
+using AkkaKv.Commands.Search;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>Writes the keys of one RDB as the commands of a slot move, which overwrite existing keys.</summary>
+internal sealed class BaseSnapshotReplay : RdbKeyReader
+{
+    /// <summary>The largest value sent in one RESTORE. A larger value is sent in parts, so that it does not stall the target.</summary>
+    private const int WholeValueBytesMax = 256 * 1024;
+    private const int StepsPerSlice = 16;
+
+    private readonly KeyWriter _writer;
+    private readonly OutputBuffer _output = new();
+    private readonly KeyCommandWriter _commands;
+    private readonly CommandBuffer _parsed = new();
+    private readonly Queue<(int Database, Store Store)> _largeValues = [];
+
+    public BaseSnapshotReplay(JobEventLoop loop, KeyWriter writer)
+        : base(loop) => (_writer, _commands) = (writer, new KeyCommandWriter(_output));
+
+    /// <summary>Keys that expire before this Unix time are left out. By default none is, because a log may renew them.</summary>
+    public long DropsExpiredAtMs { get; init; }
+
+    public long ExpiredKeys { get; private set; }
+
+    /// <summary>Replays the RDB, and returns the stream state at which the log after it begins.</summary>
+    public async Task<StreamState> RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, JobProgress progress, CancellationToken stop)
+    {
+        var (libraries, indexes) = (FunctionLibrarySet.Empty, IndexSet.Empty);
+        await SlicedParserFeed.ReadAsync(name, pieces, TakeAsync, End, stop);
+        return new StreamState(StreamDatabase, libraries, indexes);
+
+        async ValueTask TakeAsync(ReadOnlyMemory<byte> slice)
+        {
+            if (Feed(slice.Span) < slice.Length)
+            {
+                throw new InvalidDataException("more bytes follow the end of the RDB");
+            }
+
+            progress.DoneBytes += slice.Length;
+            while (_largeValues.TryDequeue(out var large))
+            {
+                using (large.Store)
+                {
+                    await WriteInPartsAsync(large.Database, large.Store, stop);
+                }
+            }
+
+            if (_writer.Target.IsFull)
+            {
+                await _writer.Target.MakeRoomAsync(stop);
+            }
+        }
+
+        void End()
+        {
+            Complete();
+            (libraries, indexes) = (libraries.With(Libraries), IndexSet.Of(Indexes));
+        }
+    }
+
+    public override void Dispose()
+    {
+        while (_largeValues.TryDequeue(out var large))
+        {
+            large.Store.Dispose();
+        }
+
+        _output.Clear();
+        base.Dispose();
+    }
+
+    protected override void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts)
+    {
+        if (Admits(key, facts.ExpireAtMs))
+        {
+            _writer.WriteString(DatabaseIndex, key, value, facts.ExpireAtMs);
+        }
+    }
+
+    protected override void OnValue(Entry entry)
+    {
+        if (!Admits(entry.Key, entry.ExpireAtMs))
+        {
+            return;
+        }
+
+        if (entry.MemoryUsage <= WholeValueBytesMax)
+        {
+            _commands.Write(entry);
+        }
+        else
+        {
+            _commands.Remove(entry.Key);
+            _largeValues.Enqueue((DatabaseIndex, TakeStore()));
+        }
+
+        PassCommands(DatabaseIndex);
+    }
+
+    /// <summary>Whether to write commands for the key. When only verifying, the key is counted instead.</summary>
+    private bool Admits(ReadOnlySpan<byte> key, long expireAtMs)
+    {
+        if (!_writer.Selection.Needs(key))
+        {
+            _writer.Skip(key, exists: true);
+            return false;
+        }
+
+        if (expireAtMs != Database.NoExpiry && expireAtMs < DropsExpiredAtMs)
+        {
+            ExpiredKeys++;
+            return false;
+        }
+
+        if (_writer.Target is not VerifyingTarget check)
+        {
+            return true;
+        }
+
+        check.CountKey(_writer.Databases[DatabaseIndex], key);
+        return false;
+    }
+
+    private async Task WriteInPartsAsync(int database, Store store, CancellationToken stop)
+    {
+        using var snapshot = store.TryBeginSnapshot(inParts: true)!;
+        var commands = _commands;
+        while (!snapshot.IsFinished)
+        {
+            stop.ThrowIfCancellationRequested();
+            snapshot.Continue(
+                StepsPerSlice,
+                ref commands,
+                static (ref KeyCommandWriter it, int _, Entry entry) => it.Write(entry),
+                static (ref KeyCommandWriter it, int _, in SnapshotPart part) => it.Write(part));
+            PassCommands(database);
+            if (_writer.Target.IsFull)
+            {
+                await _writer.Target.MakeRoomAsync(stop);
+            }
+
+            await Task.Yield();
+        }
+
+        // The key attributes are dropped, because only the target of a slot move accepts them.
+        _commands.FlushStrings();
+        _output.Restart();
+    }
+
+    private void PassCommands(int database)
+    {
+        foreach (var run in _output)
+        {
+            var batch = _parsed.Parse(run.Span);
+            for (var i = 0; i < batch.Count; i++)
+            {
+                _writer.Write(database, StreamCommand.RowOf(batch[i]), batch[i]);
+            }
+        }
+
+        _output.Restart();
+    }
+}

@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using System.Text;
+using AkkaKv.Commands.Scripts;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>
+/// An immutable set of function libraries. Every shard's stream has the FUNCTION commands, so they are applied here, and the target gets only the result.
+/// </summary>
+internal sealed class FunctionLibrarySet
+{
+    private readonly ImmutableSortedDictionary<string, byte[]> _sources;
+
+    private FunctionLibrarySet(ImmutableSortedDictionary<string, byte[]> sources) => _sources = sources;
+
+    public static FunctionLibrarySet Empty { get; } = new(ImmutableSortedDictionary.Create<string, byte[]>(StringComparer.Ordinal));
+
+    public int Count => _sources.Count;
+
+    public FunctionLibrarySet With(IEnumerable<byte[]> sources) => new(_sources.SetItems(sources.Select(source => KeyValuePair.Create(NameOf(source), source))));
+
+    /// <summary>Merges two sets of function libraries. If both have a library of the same name, this set's library is kept.</summary>
+    public FunctionLibrarySet Union(FunctionLibrarySet other) => new(other._sources.SetItems(_sources));
+
+    public bool IsSameAs(FunctionLibrarySet? other) =>
+        other?.Count == Count && _sources.Values.Zip(other._sources.Values).All(pair => pair.First.AsSpan().SequenceEqual(pair.Second));
+
+    /// <summary>Returns the function libraries that result from a successful FUNCTION command.</summary>
+    public FunctionLibrarySet After(string subcommand, in Arguments command)
+    {
+        var last = command[command.Count - 1];
+        return subcommand switch
+        {
+            "load" => With([last.ToArray()]),
+            "delete" => new(_sources.Remove(Encoding.Latin1.GetString(last))),
+            "flush" => Empty,
+            "restore" => (Ascii.EqualsIgnoreCase(last, "FLUSH"u8) ? Empty : this).With(ReadPayload(command[2])),
+            _ => this,
+        };
+    }
+
+    /// <summary>One idempotent command that loads all libraries atomically, so that no client finds a function missing in between.</summary>
+    public OwnedArguments ToCommand(bool keepsOthers) =>
+        new("FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), FunctionPayload.Create(_sources.Values).ToArray(),
+            (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
+
+    private static string NameOf(byte[] source) =>
+        LibraryHeader.Read(source, out var header) is { } error
+            ? throw new NotSupportedException($"a function library cannot be loaded: {error}")
+            : header.Name;
+
+    private static List<byte[]> ReadPayload(ReadOnlySpan<byte> payload)
+    {
+        var sources = new List<byte[]>();
+        return DumpPayload.IsIntact(payload, verifyChecksum: false) && FunctionPayload.TryRead(payload, sources)
+            ? sources
+            : throw new NotSupportedException("FUNCTION RESTORE has a payload that AkkaKv cannot read");
+    }
+}

@@ -1,0 +1,47 @@
+using AkkaKv.Backup.Archives;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>The parts of logs that lead from a shard's position at one point to a later position, through chains that replace each other.</summary>
+/// <param name="Start">The shard's position at the earlier restore point.</param>
+/// <param name="Steps">The non-empty log ranges to replay, in stream order.</param>
+internal sealed record LogReplayPlan(ShardPosition Start, IReadOnlyList<(string ChainId, long From, long To)> Steps)
+{
+    /// <summary>Finds the log ranges from a restore point to a later shard position. Returns null if the history does not continue, or the archive no longer has all of it.</summary>
+    public static async Task<LogReplayPlan?> FindAsync(IArchiveReader archive, RestorePoint from, ShardPosition to, CancellationToken stop)
+    {
+        var steps = new List<(string ChainId, long From, long To)>();
+        var (chainId, end) = (to.ChainId, to.Offset);
+        ShardPosition? start;
+        while ((start = from.Shards.FirstOrDefault(shard => shard.ChainId == chainId)) is null)
+        {
+            var chain = await archive.FindChainAsync(chainId, stop);
+            if (await FindFormerAsync(archive, chain, stop) is not { } former || former.End.Offset < chain.BaseOffset)
+            {
+                return null;
+            }
+
+            steps.Insert(0, (chainId, chain.BaseOffset, end));
+            (chainId, end) = (former.Id, chain.BaseOffset);
+        }
+
+        // The former chain continues while a new base is stored, so the start may lie after that base.
+        steps.Insert(0, (chainId, start.Offset, end));
+        return start.Offset > to.Offset
+            ? null
+            : new LogReplayPlan(start, [.. steps.Select(step => step with { From = Math.Max(step.From, start.Offset) }).Where(step => step.From < step.To)]);
+    }
+
+    /// <summary>Finds the older chain that the given chain replaces; null if there is none, or retention has removed it.</summary>
+    public static async Task<BackupChain?> FindFormerAsync(IArchiveReader archive, BackupChain chain, CancellationToken stop)
+    {
+        try
+        {
+            return chain.Replaces is null ? null : await archive.FindChainAsync(chain.Replaces, stop);
+        }
+        catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)
+        {
+            return null;
+        }
+    }
+}

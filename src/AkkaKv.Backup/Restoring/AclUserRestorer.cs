@@ -1,0 +1,72 @@
+using System.Text;
+using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Restoring;
+
+/// <summary>Restores the ACL users of a restore point on a target. It removes no user, and never changes users on which the target or this tool depend.</summary>
+internal sealed class AclUserRestorer
+{
+    private readonly List<OwnedArguments> _commands = [];
+
+    /// <summary>Plans which users from the lines of ACL LIST to restore, without writing to the target.</summary>
+    public AclUserRestorer(IReadOnlyList<string> lines, TargetState state, bool replaces)
+    {
+        foreach (var line in lines)
+        {
+            if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not ["user", var name, .. var rules])
+            {
+                throw new BackupException(BackupFailureKind.Damaged, "The restore point has a user that cannot be read");
+            }
+
+            var shownName = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(name));
+            var obstacle = state.ProtectedUsers.Any(user => user == name || user == shownName) ? "the target's own login is kept"
+                : !replaces && state.Users.Any(user => user == name || user == shownName) ? "exists; --replace overwrites it"
+                : AclFile.CheckUser(name, string.Join(' ', rules), CommandTable.Default);
+            if (obstacle is not null)
+            {
+                Skipped.Add($"{shownName} ({obstacle})");
+                continue;
+            }
+
+            Restored.Add(shownName);
+            _commands.Add(Encode(["ACL", "SETUSER", name, "reset", .. rules]));
+        }
+    }
+
+    public List<string> Restored { get; } = [];
+
+    /// <summary>The names of the users that are not restored, each with the reason in parentheses.</summary>
+    public List<string> Skipped { get; } = [];
+
+    /// <summary>A warning if the target could not save the users; otherwise null.</summary>
+    public string? Warning { get; private set; }
+
+    /// <summary>Sends the users to the target. Safe to repeat.</summary>
+    public async Task ApplyAsync(ITarget target, CancellationToken stop)
+    {
+        if (_commands.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var command in _commands)
+        {
+            await target.BroadcastAsync(command, stop);
+        }
+
+        try
+        {
+            await target.BroadcastAsync(Encode(["ACL", "SAVE"]), stop);
+        }
+        catch (BackupException e) when (e.Failure is BackupFailureKind.Other or BackupFailureKind.Denied)
+        {
+            Warning = "The target could not save its users to an ACL file. Run CONFIG REWRITE there, or add them to its configuration, "
+                + "so that they survive a restart.";
+        }
+    }
+
+    private static OwnedArguments Encode(string[] words) => new([.. words.Select(Encoding.Latin1.GetBytes)]);
+}

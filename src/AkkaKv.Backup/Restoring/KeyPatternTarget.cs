@@ -1,0 +1,30 @@
+using AkkaKv.Backup.Replay;
+using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Search;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Restoring;
+
+/// <summary>A target in which clearing removes only the keys that match a glob, and the replay's temporary keys.</summary>
+internal sealed class KeyPatternTarget(ClusterTarget target, byte[] glob) : ITarget
+{
+    public bool IsFull => target.IsFull;
+
+    public void Write(int database, in Arguments command) => target.Write(database, command);
+
+    public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => target.WriteString(database, key, value);
+
+    public ValueTask MakeRoomAsync(CancellationToken stop) => target.MakeRoomAsync(stop);
+
+    public async Task ClearAsync(SlotSet slots, int? database, CancellationToken stop)
+    {
+        await target.ClearMatchingAsync(glob, slots, database, stop);
+        await target.ClearMatchingAsync(KeySelection.TemporaryGlob.ToArray(), slots, database, stop);
+    }
+
+    public Task BroadcastAsync(OwnedArguments command, CancellationToken stop) => target.BroadcastAsync(command, stop);
+
+    public Task SetIndexesAsync(IndexSet indexes, CancellationToken stop) => target.SetIndexesAsync(indexes, stop);
+
+    public Task<SlotSet> CommitAsync(CancellationToken stop) => target.CommitAsync(stop);
+}

@@ -1,0 +1,31 @@
+using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Servers;
+
+/// <summary>The address and credentials of a server or cluster. It is not a record, because a record's ToString would print the passwords.</summary>
+internal sealed class ServerConnectionOptions
+{
+    /// <summary>The address of any data node, router or sentinel of the cluster.</summary>
+    public required HostPort Address { get; init; }
+
+    public string User { get; init; } = "";
+
+    public string Password { get; init; } = "";
+
+    /// <summary>Reads the file of <see cref="Password"/> again, for each login; null: there is none.</summary>
+    public Func<SecretPair>? ReadPasswords { get; init; }
+
+    /// <summary>Reads the file of <see cref="SentinelPassword"/> again, for each login; null: there is none.</summary>
+    public Func<SecretPair>? ReadSentinelPasswords { get; init; }
+
+    /// <summary>The TLS certificates for connections to the servers; null: no TLS.</summary>
+    public TlsContext? Tls { get; init; }
+
+    /// <summary>The master to ask a sentinel for; empty: the only one that it watches.</summary>
+    public string MasterName { get; init; } = "";
+
+    /// <summary>The sentinels' password, if it differs from <see cref="Password"/>.</summary>
+    public string SentinelPassword { get; init; } = "";
+}

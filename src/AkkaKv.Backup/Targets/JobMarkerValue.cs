@@ -1,0 +1,82 @@
+using System.Globalization;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>
+/// The value of a mark: a key in database 0 of each shard that tells operators of an unfinished job, and tells the job which transaction the shard has applied
+/// last.
+/// </summary>
+/// <param name="Job">The kind of job that set the mark: "restore" or "copy".</param>
+/// <param name="Description">A description of the job's source, for operators.</param>
+/// <param name="Run">A random id of the process that writes the mark.</param>
+internal sealed record JobMarkerValue(string Job, string Description, string Run)
+{
+    public const string KeyPattern = "akkakv:*";
+    private const string Separator = " | ";
+
+    /// <summary>A number that grows with each transaction of the run, so that no mark value stands for two states.</summary>
+    public long Sequence { get; init; }
+
+    /// <summary>The number of marks that the run has, so that a reader can detect a missing one.</summary>
+    public long Marks { get; init; }
+
+    public bool IsComplete { get; init; }
+
+    /// <summary>The position of a suspended job, and the number of keys in the whole target at that time.</summary>
+    public (string Position, long Keys)? Suspension { get; init; }
+
+    public static string KeyOf(string job, int slot) =>
+        string.Create(CultureInfo.InvariantCulture, $"akkakv:{(job == "copy" ? "copy-in-progress" : "restore-incomplete")}:{{{SlotHashTags.Of(slot)}}}");
+
+    /// <summary>Parses a mark's value. Text in any other format counts as the mark of an unknown restore.</summary>
+    public static JobMarkerValue Parse(string text)
+    {
+        if (text.Split(Separator, 3) is not [_, var fields, var description])
+        {
+            return new JobMarkerValue("restore", "", "");
+        }
+
+        var values = fields.Split(' ').Select(field => field.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
+        return new JobMarkerValue(Text("job") ?? "restore", description, Text("run") ?? "")
+        {
+            Sequence = Number("sequence"),
+            Marks = Number("marks"),
+            IsComplete = Text("loaded") == "yes",
+            Suspension = Text("suspended") is { } position ? (Uri.UnescapeDataString(position), Number("keys")) : null,
+        };
+
+        string? Text(string name) => values[name].FirstOrDefault();
+
+        long Number(string name) => long.TryParse(Text(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
+    }
+
+    /// <summary>Combines all marks of a target into one summary.</summary>
+    public static UnfinishedJobMarker? Summarize(IEnumerable<string> texts, IReadOnlyList<TargetShard> shards)
+    {
+        var marks = texts.Select(Parse).ToList();
+        if (marks is not [var first, ..])
+        {
+            return null;
+        }
+
+        var areAllThere = marks.Count >= marks.Max(mark => mark.Marks);
+        var isUnchanged = areAllThere && shards.All(shard => shard.Facts.Imports)
+            && first.Suspension?.Keys == shards.Sum(shard => shard.Facts.Keys) - marks.Count
+            && marks.All(mark => mark.Run == first.Run && mark.Suspension == first.Suspension);
+        return new UnfinishedJobMarker(first.Job, first.Description, isUnchanged ? first.Suspension?.Position : null, areAllThere && marks.All(mark => mark.IsComplete));
+    }
+
+    public override string ToString()
+    {
+        var advice = Job == "copy"
+            ? "This is the target of 'akkakv copy'. Nothing expires here until the cutover or 'akkakv copy --promote'."
+            : "The data are incomplete: 'akkakv restore' is running or was interrupted. If it has ended, run it again.";
+        var suspension = Suspension is var (position,
+            keys) ? string.Create(CultureInfo.InvariantCulture, $" suspended={Uri.EscapeDataString(position)} keys={keys}") : "";
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{advice}{Separator}job={Job} run={Run} sequence={Sequence} marks={Marks} "
+                + $"loaded={(IsComplete ? "yes" : "no")}{suspension}{Separator}{Description}");
+    }
+}

@@ -1,0 +1,52 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Access;
+
+/// <summary>Finds the keys and channels of a request, and the access that it needs to each key.</summary>
+internal sealed class RequiredPermissionFinder
+{
+    private readonly List<(int Position, KeySpec Spec)> _found = [];
+    private readonly List<(int Position, KeyPermissions Permissions)> _keys = [];
+
+    /// <summary>The argument positions of the keys, with the access needed. The list is reused by the next call.</summary>
+    public List<(int Position, KeyPermissions Permissions)> KeysOf(CommandRow row, in Arguments request)
+    {
+        _found.Clear();
+        _keys.Clear();
+        if (!KeyExtraction.TryFind(row, request, _found))
+        {
+            return _keys;
+        }
+
+        foreach ((int position, KeySpec spec) in _found)
+        {
+            // MIGRATE with KEYS has an empty string as its key argument.
+            if (row.Name != "migrate" || !request[position].IsEmpty)
+            {
+                _keys.Add((position, PermissionsOf(row, spec, request)));
+            }
+        }
+
+        return _keys;
+    }
+
+    /// <summary>The range of arguments that name channels for which the user needs permission.</summary>
+    public static (int First, int Count, bool ArePatterns) ChannelsOf(CommandRow row, in Arguments request) => row.Name switch
+    {
+        "subscribe" or "ssubscribe" => (1, request.Count - 1, false),
+        "psubscribe" => (1, request.Count - 1, true),
+        "publish" or "spublish" => (1, 1, false),
+        _ => (0, 0, false),
+    };
+
+    private static KeyPermissions PermissionsOf(CommandRow row, KeySpec spec, in Arguments request)
+    {
+        string flags = KeyFlags.For(row, spec, request);
+        bool reads = flags.Contains("access", StringComparison.Ordinal);
+        bool writes = flags.Contains("update", StringComparison.Ordinal) || flags.Contains("insert", StringComparison.Ordinal)
+            || flags.Contains("delete", StringComparison.Ordinal);
+        return (reads ? KeyPermissions.Read : 0) | (writes ? KeyPermissions.Write : 0);
+    }
+}

@@ -1,0 +1,207 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Keyspace;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Cluster;
+
+/// <summary>
+/// Keys of slots that this shard does not own: keys of an import, leftovers of a move, and stray keys, which came with a file or are of unknown origin. No
+/// client sees them, and they neither expire nor are evicted. A master removes those that <see cref="ForeignSlotRemovalProofs"/> allows, a few at a time, and
+/// warns of stray keys.
+/// </summary>
+internal sealed class ForeignSlotKeys(CommandEngine engine)
+{
+    private const int KeysPerRound = 128;
+    private const int ScansPerRound = 128;
+
+    private readonly List<byte[]> _found = [];
+    private ulong _cursor;
+    private int _database;
+    private bool _hasAny;
+    private bool _isRemoving;
+    private bool _needsRecheck = true;
+    private long _strayKeysReported;
+
+    /// <summary>Tracks which foreign keys may be deleted.</summary>
+    public ForeignSlotRemovalProofs Proofs { get; } = new();
+
+    /// <summary>Whether obsolete foreign keys are still being removed.</summary>
+    public bool IsRemoving => _isRemoving;
+
+    /// <summary>The slots that have stray keys: no import needs them, and nothing proves that their owner has them.</summary>
+    public IEnumerable<int> StraySlots => MayHaveAny && engine.Cluster is { View.Map: { } map } cluster
+        ? Enumerable.Range(0, KeySlot.Count)
+            .Where(slot => !cluster.Owns(slot) && !Proofs.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)
+        : [];
+
+    /// <summary>Whether the node may hold keys of other shards' slots. False on most masters, which can then skip counting them; a replica can receive them at any time.</summary>
+    private bool MayHaveAny => _hasAny || _needsRecheck || engine.Replication.IsReplica;
+
+    /// <summary>Schedules a recheck for foreign keys after a change to the slot map, the role, the removal proofs or the data set.</summary>
+    public void RequestRecheck() => _needsRecheck = true;
+
+    /// <summary>Schedules the removal of the keys of the given slots.</summary>
+    public void Discard(IEnumerable<int> slots)
+    {
+        Proofs.Allow(slots);
+        RequestRecheck();
+    }
+
+    /// <summary>
+    /// Called on a replica when the master has changed a key. If the key exists, its slot may be returning by a move that this node has not seen yet.
+    /// </summary>
+    public void ChangedByMaster(Database database, ReadOnlySpan<byte> key)
+    {
+        int slot = KeySlot.Of(key);
+        if (Proofs.AllowsRemoval(slot) && database.Find(key).Exists)
+        {
+            Proofs.Revoke(slot);
+        }
+    }
+
+    /// <summary>Whether a key is hidden from clients because another shard owns its slot.</summary>
+    public bool Hides(ReadOnlySpan<byte> key) => MayHaveAny && engine.Cluster is { View.Map: not null } cluster && !cluster.Owns(KeySlot.Of(key));
+
+    /// <summary>The number of keys in a database that are hidden because other shards own their slots.</summary>
+    public long CountIn(Database database)
+    {
+        if (!MayHaveAny || database.Count == 0 || engine.Cluster is not { View.Map: not null } cluster)
+        {
+            return 0;
+        }
+
+        long count = 0;
+        for (int slot = 0; slot < KeySlot.Count; slot++)
+        {
+            count += cluster.Owns(slot) ? 0 : database.CountOfGroup(slot);
+        }
+
+        return count;
+    }
+
+    /// <summary>The number of keys in all databases that are hidden because other shards own their slots.</summary>
+    public long CountAll() => Enumerable.Range(0, engine.Store.DatabaseCount).Sum(index => CountIn(engine.Store[index]));
+
+    /// <summary>The number of foreign keys that no import needs and that their slot's owner may lack.</summary>
+    public long CountStray() => CountAll() == 0 ? 0 : StraySlots.Sum(CountOf);
+
+    /// <summary>How many keys of a slot there are in all databases.</summary>
+    public long CountOf(int slot)
+    {
+        long count = 0;
+        for (int i = 0; i < engine.Store.DatabaseCount; i++)
+        {
+            count += engine.Store[i].CountOfGroup(slot);
+        }
+
+        return count;
+    }
+
+    /// <summary>Removes a few obsolete foreign keys; false if there was nothing to do.</summary>
+    public bool RemoveSome(long nowMs)
+    {
+        // Without a lease the slot map may be stale, so delete nothing.
+        if (!(_needsRecheck || _isRemoving) || engine.Cluster is not { View.Map: not null, IsMapDurable: true } cluster || !engine.ExpiresKeys(nowMs))
+        {
+            return false;
+        }
+
+        if (_needsRecheck)
+        {
+            Recheck(cluster);
+        }
+
+        if (!_isRemoving)
+        {
+            return false;
+        }
+
+        Database database = engine.Store[_database];
+        ForeignSlotKeys keys = this;
+        for (int scans = 0; scans < ScansPerRound && _found.Count < KeysPerRound; scans++)
+        {
+            _cursor = database.Count == 0 ? 0 : database.Scan(_cursor, ref keys, static (ref ForeignSlotKeys it, Entry entry) => it.Collect(entry));
+            if (_cursor == 0)
+            {
+                break;
+            }
+        }
+
+        Remove(database);
+        if (_cursor == 0)
+        {
+            _database = (_database + 1) % engine.Store.DatabaseCount;
+            _needsRecheck |= _database == 0;
+        }
+
+        return true;
+    }
+
+    private void Recheck(ClusterState cluster)
+    {
+        (_needsRecheck, _isRemoving, _hasAny) = (false, false, cluster.Import is not null);
+        for (int index = 0; index < engine.Store.DatabaseCount; index++)
+        {
+            Database database = engine.Store[index];
+            for (int slot = 0; slot < KeySlot.Count && database.Count > 0 && !_isRemoving; slot++)
+            {
+                if (!cluster.Owns(slot) && database.CountOfGroup(slot) > 0)
+                {
+                    _hasAny = true;
+                    _isRemoving = Proofs.AllowsRemoval(slot);
+                }
+            }
+        }
+
+        ReportStrayKeys();
+    }
+
+    private void ReportStrayKeys()
+    {
+        long count = CountStray();
+        if (count > _strayKeysReported)
+        {
+            engine.Server.Log(
+                3,
+                $"This node holds {count} keys of slots that its shard does not own. They are kept and take memory, but are not served or counted. "
+                    + $"If they come from a backup, load that file "
+                + "into a standalone node and copy the keys through a router. If the other shards have them, as after a restart during a slot move, "
+                + "remove them with CLUSTER DELSTRAYKEYS");
+        }
+
+        _strayKeysReported = count;
+    }
+
+    private void Collect(Entry entry)
+    {
+        if (Proofs.AllowsRemoval(KeySlot.Of(entry.Key)))
+        {
+            _found.Add(entry.Key.ToArray());
+        }
+    }
+
+    private void Remove(Database database)
+    {
+        if (_found.Count == 0)
+        {
+            return;
+        }
+
+        engine.MoveMarks.Send();
+        Propagation propagation = engine.Propagation;
+        propagation.BeginCommand();
+        propagation.AddRemoval(database.Index, 1 + _found.Count);
+        propagation.AddArgument("UNLINK"u8);
+        foreach (byte[] key in _found)
+        {
+            propagation.AddArgument(key);
+            engine.LazyFree.Remove(database, key, inBackground: true);
+            engine.KeyChanges.KeyChanged(by: null, database, key);
+        }
+
+        // Count the removals as changes; otherwise no snapshot is due, and the next start would load the keys again.
+        propagation.Changes += _found.Count;
+        propagation.Flush();
+        _found.Clear();
+    }
+}

@@ -1,0 +1,26 @@
+using AkkaKv.Commands.Host;
+
+namespace AkkaKv.Commands.Execution.Eviction;
+
+/// <summary>
+/// The memory that <c>maxmemory</c> limits: data, client connections and buffers, tracked keys and scripts, and the replication backlog. As in Redis, output
+/// pending for replicas does not count, because evicting keys would only add to it.
+/// </summary>
+/// <remarks>Each component keeps its own running total, so the figure is always exact and costs a few additions.</remarks>
+internal static class MaxMemoryAccounting
+{
+    /// <summary>The bytes that count towards maxmemory now.</summary>
+    public static long Of(CommandEngine engine) => engine.Store.UsedMemory + engine.Replication.BacklogMemory + Remembered(engine) + OfClients(engine);
+
+    /// <summary>The memory of all sessions, and of the connection buffers except those of replicas.</summary>
+    public static long OfClients(CommandEngine engine) => engine.Sessions.Bytes + engine.Server.ConnectionMemory;
+
+    /// <summary>Memory that belongs to no connection: tracked keys, the texts of scripts and libraries, search cursors and the fixed part of indexes.</summary>
+    public static long Remembered(CommandEngine engine) =>
+        engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.Indexes.ManagedBytes;
+
+    /// <summary>
+    /// The backlog's part of the replication buffer. Anything beyond the backlog size is held for a replica, or for one that has just left, and does not count.
+    /// </summary>
+    public static long BacklogOf(ReplicationFacts replication) => replication.BacklogActive ? Math.Min(replication.BufferBytes, replication.BacklogSize) : 0;
+}

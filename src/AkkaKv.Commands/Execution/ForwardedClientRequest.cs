@@ -1,0 +1,60 @@
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>
+/// A request forwarded to the new master for a client that still treats this server as the master. The reply comes back through
+/// <see cref="Host.HostEvents.EndLateRequest"/>.
+/// </summary>
+public sealed class ForwardedClientRequest
+{
+    private readonly CancellationTokenSource _unwanted = new();
+    private readonly List<string[]> _introduction = [];
+
+    internal ForwardedClientRequest(ClientSession session, in Arguments request)
+    {
+        Session = session;
+        if (session.Reply.RespVersion == 3)
+        {
+            _introduction.Add(["HELLO", "3"]);
+        }
+
+        if (session.DatabaseIndex > 0)
+        {
+            _introduction.Add(["SELECT", $"{session.DatabaseIndex}"]);
+        }
+
+        if (session.Transaction is { } transaction)
+        {
+            RequestWriter.Write(Request, "MULTI");
+            foreach (QueuedCommand queued in transaction.Commands)
+            {
+                RequestWriter.Write(Request, queued.Arguments.View);
+            }
+
+            PrecedingReplyCount = 1 + transaction.Commands.Count;
+        }
+
+        RequestWriter.Write(Request, request);
+    }
+
+    /// <summary>The commands that give the forwarding connection the client's protocol and database. All must succeed before the request is sent.</summary>
+    public IReadOnlyList<string[]> SetupCommands => _introduction;
+
+    /// <summary>The encoded request; for EXEC, preceded by its transaction.</summary>
+    public OutputBuffer Request { get; } = new();
+
+    /// <summary>How many replies come before the one that the client waits for.</summary>
+    public int PrecedingReplyCount { get; }
+
+    /// <summary>Cancelled when the client disconnects. The request must then not be executed, unless it already was.</summary>
+    public CancellationToken Cancelled => _unwanted.Token;
+
+    internal ClientSession Session { get; }
+
+    /// <summary>How the request, including its transaction, affects data.</summary>
+    internal RequestEffects Effects { get; init; }
+
+    internal void GiveUp() => _unwanted.Cancel();
+}

@@ -1,0 +1,74 @@
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>Keeps the store and the replicas consistent when a handler throws.</summary>
+internal static class HandlerFailureGuard
+{
+    /// <summary>Runs a handler. If it runs out of memory, the store stays valid and only its client gets an error.</summary>
+    public static void Run(CommandEngine engine, CommandContext context, CommandRow row)
+    {
+        OutputBuffer output = context.Reply.Output;
+        long replied = output.Length;
+        long usedBefore = engine.Store.UsedMemory;
+        try
+        {
+            row.Handler!(context);
+        }
+        catch (OutOfMemoryException)
+        {
+            RemoveEmptyValues(context, row);
+            if (MayHaveChanged(engine, context, row, usedBefore))
+            {
+                engine.Propagation.Suppress();
+                engine.Replication.Diverged();
+            }
+
+            output.Truncate(replied);
+            context.Reply.Error(ErrorText.NoMemory);
+        }
+        catch
+        {
+            // After an internal error the client is disconnected; replicas must get neither a partial command nor a stream that lacks the command's effects.
+            if (engine.Propagation.Abandon() || MayHaveChanged(engine, context, row, usedBefore))
+            {
+                engine.Replication.Diverged();
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Whether a command that ran out of memory may already have changed data. With its minimum number of arguments it adds one element, atomically; with more
+    /// it may have stored some of them. On a replica, any failed command from the master counts.
+    /// </summary>
+    private static bool MayHaveChanged(CommandEngine engine, CommandContext context, CommandRow row, long usedBefore) =>
+        row.Has(CommandFlags.Write)
+        && (context.Changes > 0
+            || context.Session.Kind == SessionKind.Master
+            || context.Args.Count > Math.Abs(row.Arity)
+            || engine.Store.UsedMemory != usedBefore);
+
+    /// <summary>Removes values that a command created but could not fill because it ran out of memory.</summary>
+    private static void RemoveEmptyValues(CommandContext context, CommandRow row)
+    {
+        var keys = new List<(int Position, KeySpec Spec)>();
+        KeyExtraction.TryFind(row, context.Args, keys);
+        foreach ((int position, _) in keys)
+        {
+            Entry entry = context.Database.Find(context.Args[position]);
+            if (entry.Exists && ValueTypes.Of(entry.Type).HoldsNothing(context.Database, entry))
+            {
+                context.Database.Remove(context.Args[position]);
+            }
+
+            // The command may have stored some fields without signalling the change.
+            context.Engine.Indexes.Updates.Note(context.Args[position]);
+        }
+    }
+}

@@ -1,0 +1,178 @@
+using AkkaKv.Commands.Search;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>Routes a request: finds its command, checks the gates, and then rejects, holds, queues or runs it.</summary>
+internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runner)
+{
+    private readonly CommandEngine _engine = engine;
+    private readonly CommandRunner _runner = runner;
+    private readonly RequestRejections _rejections = new(engine);
+    private readonly CommandGates _gates = new(engine);
+    private readonly ReplicatedSearchCommands _streamedSearch = new(engine);
+
+    /// <summary>Executes one request of <paramref name="session"/>.</summary>
+    public ExecutionResult Dispatch(ClientSession session, in Arguments request, long nowMs)
+    {
+        CommandRow? row = session.Commands.Find(request[0]) ?? NodeHandshakeCommands.Find(session, request);
+        if (row is { HasSubcommands: true } && request.Count > 1)
+        {
+            CommandRow container = row;
+            row = container.FindSubcommand(request[1]);
+            if (row is null && container.IsServed)
+            {
+                session.LastCommand = null;
+                return _rejections.UnknownSubcommand(session, request);
+            }
+        }
+
+        session.LastCommand = row;
+        if (row is null || !row.IsServed)
+        {
+            bool isStreamedSearch = session.Kind == SessionKind.Master && ReplicatedSearchCommands.IsCommand(request[0]);
+            return isStreamedSearch ? _streamedSearch.Dispatch(this, session, request, nowMs) : _rejections.Unknown(session, request);
+        }
+
+        if (!row.AcceptsCount(request.Count))
+        {
+            return _rejections.WrongArgumentCount(session, row);
+        }
+
+        ReadOnlySpan<byte> closed = _gates.Check(session, row, request, nowMs);
+        if (!closed.IsEmpty)
+        {
+            if (session.Kind == SessionKind.Master && closed.SequenceEqual(ErrorText.NoMemory))
+            {
+                _engine.Replication.Diverged();
+            }
+
+            if (session.Kind == SessionKind.Normal && _engine.Slots.Redirections.Holds(closed))
+            {
+                return HoldBack(session, new BlockedBySlotMove(new OwnedArguments(request)) { DeadlineMs = long.MaxValue });
+            }
+
+            if (session.IsFromFormerTerm && closed.SequenceEqual(ErrorText.ReadOnly))
+            {
+                return _engine.SuccessorForwarder.Disconnect(session);
+            }
+
+            return _rejections.Reject(session, row, closed);
+        }
+
+        if (_gates.IsHeldBack(session, row, request, nowMs))
+        {
+            return HoldBack(session, new BlockedByPause(new OwnedArguments(request)) { DeadlineMs = long.MaxValue });
+        }
+
+        if (_engine.MigratingKeys.Any && _gates.IsHeldBackByMigration(session, row, request))
+        {
+            return HoldBack(session, new BlockedByMigration(new OwnedArguments(request)) { DeadlineMs = long.MaxValue });
+        }
+
+        if (_engine.Cluster is { HoldsAny: true } && _gates.IsHeldBackByMove(session, row, request))
+        {
+            return HoldBack(session, new BlockedBySlotMove(new OwnedArguments(request)) { DeadlineMs = long.MaxValue });
+        }
+
+        if (_engine.SuccessorForwarder.IsForwarding && _gates.IsForSuccessor(session, row, request))
+        {
+            if (!_engine.SuccessorForwarder.CanForward(session, row))
+            {
+                return _engine.SuccessorForwarder.Disconnect(session);
+            }
+
+            _engine.SuccessorForwarder.Forward(session, request);
+            _runner.HasBlocked = false;
+            return ExecutionResult.Blocked;
+        }
+
+        if (TryQueue(session, row, request))
+        {
+            return ExecutionResult.Continue;
+        }
+
+        return _runner.Execute(session, row, request, nowMs);
+    }
+
+    /// <summary>Queues a command between MULTI and EXEC. False if no transaction is open, or the command controls the transaction.</summary>
+    private bool TryQueue(ClientSession session, CommandRow row, in Arguments request)
+    {
+        if (session.Transaction is not { } transaction || row.Has(CommandFlags.NeverQueued))
+        {
+            return false;
+        }
+
+        transaction.Add(row, _gates.FlagsOf(row, request), request);
+        session.Reply.SimpleString("QUEUED"u8);
+        return true;
+    }
+
+    private ExecutionResult HoldBack(ClientSession session, HeldBackRequest request)
+    {
+        _engine.Block(session, request);
+        session.PostponeReply();
+        _runner.HasBlocked = false;
+        return ExecutionResult.Blocked;
+    }
+
+    /// <summary>Executes another client's request while a script has exceeded the busy threshold.</summary>
+    public ExecutionResult DispatchWhileBusy(ClientSession session, in Arguments request, bool isEval)
+    {
+        // Unknown commands get their usual error, not BUSY.
+        CommandRow? row = session.Commands.FindForCall(request) ?? NodeHandshakeCommands.FindForCall(session, request);
+        session.LastCommand = row;
+        if (row is null)
+        {
+            return session.Commands.Find(request[0]) is { IsServed: true }
+                ? _rejections.UnknownSubcommand(session, request)
+                : _rejections.Unknown(session, request);
+        }
+
+        if (!row.AcceptsCount(request.Count))
+        {
+            return _rejections.WrongArgumentCount(session, row);
+        }
+
+        ReadOnlySpan<byte> closed = _gates.CheckUser(session, row, request);
+        if (closed.IsEmpty && (!row.Has(CommandFlags.AllowBusy) || (row.Name == "shutdown" && !IsWithoutSaving(request))))
+        {
+            closed = ErrorText.BusyWith(isEval);
+        }
+
+        if (!closed.IsEmpty)
+        {
+            return _rejections.Reject(session, row, closed);
+        }
+
+        if (TryQueue(session, row, request))
+        {
+            return ExecutionResult.Continue;
+        }
+
+        int errors = session.Reply.ErrorCount;
+        _runner.CallNested(session, row, request);
+        if (row.Name == "shutdown" && session.Reply.ErrorCount == errors)
+        {
+            // The server stops without saving, so the script's partial writes are discarded anyway.
+            _engine.Scripts.Running.Kill("ERR The server is shutting down");
+        }
+
+        return session.IsClosing ? ExecutionResult.Close : ExecutionResult.Continue;
+    }
+
+    private static bool IsWithoutSaving(in Arguments request)
+    {
+        for (int i = 1; i < request.Count; i++)
+        {
+            if (System.Text.Ascii.EqualsIgnoreCase(request[i], "NOSAVE"u8))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

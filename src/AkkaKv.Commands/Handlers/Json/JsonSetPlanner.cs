@@ -1,0 +1,116 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Keyspace.Values.Json.Paths;
+
+namespace AkkaKv.Commands.Handlers.Json;
+
+/// <summary>What JSON.SET, JSON.MSET and JSON.MERGE will do at a path below the root.</summary>
+internal enum JsonSetAction
+{
+    /// <summary>Nothing is set, because a condition fails or there is no object for the new member.</summary>
+    None,
+
+    /// <summary>The values that the path matches are changed.</summary>
+    Change,
+
+    /// <summary>Adds the path's last name as a member of the one matching object.</summary>
+    Add,
+}
+
+/// <summary>The NX or XX condition of JSON.SET.</summary>
+internal enum SetCondition
+{
+    Always,
+    IfMissing,
+    IfPresent,
+}
+
+/// <summary>Determines where a value will be stored in a JSON document, before anything is changed.</summary>
+internal static class JsonSetPlanner
+{
+    /// <summary>Evaluates the parsed path and checks the nesting limit at every location. Only a definite path can add a member.</summary>
+    public static bool TryMake(in JsonRequest request, Entry entry, JsonValue value, SetCondition condition, out JsonSetAction action)
+    {
+        action = JsonSetAction.None;
+        JsonMatches matches = request.Matches;
+        if (condition == SetCondition.IfMissing && !request.Path.IsDefinite)
+        {
+            return request.Fail(JsonErrors.NotDefinite);
+        }
+
+        request.UseDocument(entry);
+        if (!request.TrySelect(withLocations: true))
+        {
+            return false;
+        }
+
+        if (condition == (matches.Count > 0 ? SetCondition.IfMissing : SetCondition.IfPresent))
+        {
+            return true;
+        }
+
+        if (matches.Count > 0)
+        {
+            action = JsonSetAction.Change;
+            return HasDepth(request, value.Depth);
+        }
+
+        if (!request.Path.IsDefinite || !request.Path.TryGetLastName(out _))
+        {
+            return request.Fail(request.Path.IsDefinite ? JsonErrors.NoSuchElement : JsonErrors.NotDefinite);
+        }
+
+        request.Workspace.Evaluator.SelectParent(request.Path);
+        action = matches.Count > 0 && matches[0].Kind == JsonKind.Object ? JsonSetAction.Add : JsonSetAction.None;
+        return action == JsonSetAction.None || HasDepth(request, value.Depth + 1);
+    }
+
+    /// <summary>The most that the document's text can grow by.</summary>
+    public static long GrowthOf(in JsonRequest request, JsonSetAction action, JsonValue value)
+    {
+        // An escape takes six bytes at most; a member also has two quotes, a colon and a comma.
+        long name = action == JsonSetAction.Add && request.Path.TryGetLastName(out ReadOnlySpan<byte> text) ? (6L * text.Length) + 4 : 0;
+        return action == JsonSetAction.None ? 0 : name + (request.Matches.Count * value.TextSize);
+    }
+
+    /// <summary>Performs <see cref="JsonSetAction.Add"/>, if the document has room.</summary>
+    public static bool TryAdd(in JsonRequest request, JsonEditor editor, JsonValue value)
+    {
+        if (!request.HasRoomFor(editor, GrowthOf(request, JsonSetAction.Add, value)))
+        {
+            return false;
+        }
+
+        request.Path.TryGetLastName(out ReadOnlySpan<byte> name);
+        editor.AddMember(request.Matches.LocationOf(0), name, value);
+        return true;
+    }
+
+    /// <summary>Records a match's location by member names.</summary>
+    public static bool TryKeep(in JsonRequest request, JsonValue document, int match) =>
+        request.TrySpend(request.Workspace.NamedLocations.Add(document, request.Matches.LocationOf(match)) / 4);
+
+    /// <summary>Creates a document or replaces all of one, which keeps its time to live.</summary>
+    public static void SetRoot(CommandContext context, int keyIndex, Entry entry, JsonValue value)
+    {
+        if (entry.Exists)
+        {
+            context.Database.EditJson(entry).Replace([], value);
+            return;
+        }
+
+        context.Database.CreateJson(context.Args[keyIndex], value);
+        context.Touch(context.Database.Find(context.Args[keyIndex]));
+    }
+
+    private static bool HasDepth(in JsonRequest request, int depth)
+    {
+        int level = 0;
+        for (int i = 0; depth > 0 && i < request.Matches.Count; i++)
+        {
+            level = Math.Max(level, request.Matches.LocationOf(i).Length);
+        }
+
+        return request.HasDepthFor(level, depth);
+    }
+}

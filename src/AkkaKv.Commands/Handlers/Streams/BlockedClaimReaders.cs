@@ -1,0 +1,49 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Streams;
+
+namespace AkkaKv.Commands.Handlers.Streams;
+
+/// <summary>
+/// The sessions that wait in XREADGROUP CLAIM. No command announces that a pending entry has been idle long enough, so their groups are checked regularly.
+/// </summary>
+internal sealed class BlockedClaimReaders(CommandEngine engine)
+{
+    private readonly List<(ClientSession Session, ReadRequest Request, BlockingCommandHandler Wait)> _waits = [];
+
+    /// <summary>Registers a session that has begun to wait in XREADGROUP CLAIM. It is dropped at the first check after its wait has ended.</summary>
+    public void Add(ClientSession session, in ReadRequest request, BlockingCommandHandler wait) => _waits.Add((session, request, wait));
+
+    /// <summary>Marks the keys as ready in which a waiting session can claim something.</summary>
+    public void SignalIdle(long nowMs)
+    {
+        _waits.RemoveAll(static waiting => (waiting.Session.Blocked as BlockedOnKeys)?.Wait != waiting.Wait);
+
+        // A claim is a write that no client command triggers. So it is paused whenever expiry is, and while MIGRATE is transferring keys.
+        if (_waits.Count == 0 || !engine.ExpiresKeys(nowMs) || engine.MigratingKeys.Any)
+        {
+            return;
+        }
+
+        foreach ((ClientSession session, ReadRequest request, _) in _waits)
+        {
+            var blocked = (BlockedOnKeys)session.Blocked!;
+            Database database = engine.Store[blocked.DatabaseIndex];
+            foreach (AwaitedKey awaited in blocked.Keys)
+            {
+                if (database.Find(awaited.Key) is not { Exists: true, Type: DataType.Stream } entry || !engine.Expiry.Decides(awaited.Key))
+                {
+                    continue;
+                }
+
+                StreamEditor stream = database.EditStream(entry);
+                StreamGroup group = stream.View.FindGroup(blocked.Request.View[request.GroupArgument]);
+                if (group.Exists && GroupReadReplies.HasIdle(stream, group, nowMs - request.MinIdleMs))
+                {
+                    engine.AwaitedKeys.Signal(database, awaited.Key);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using AkkaKv.Keyspace.Values.Streams;
+
+namespace AkkaKv.Commands.Handlers.Streams;
+
+/// <summary>How a deletion treats an entry that consumer groups still need.</summary>
+internal enum PendingEntryDeletionPolicy
+{
+    /// <summary>No option was given, which means <see cref="Keep"/>.</summary>
+    None,
+
+    /// <summary>KEEPREF: the entry is deleted and stays pending.</summary>
+    Keep,
+
+    /// <summary>DELREF: the entry is deleted and stops being pending.</summary>
+    Delete,
+
+    /// <summary>ACKED: the entry is deleted only if every group has read and acknowledged it.</summary>
+    Acknowledged,
+}
+
+/// <summary>Checks and removes the references that consumer groups hold to stream entries.</summary>
+internal static class ConsumerGroupReferences
+{
+    /// <summary>Takes an argument as the policy if it names one and none was given before.</summary>
+    public static bool TryReadPolicy(this CommandContext context, int index, ref PendingEntryDeletionPolicy policy)
+    {
+        if (policy != PendingEntryDeletionPolicy.None)
+        {
+            return false;
+        }
+
+        policy = context.IsWord(index, "KEEPREF"u8) ? PendingEntryDeletionPolicy.Keep
+            : context.IsWord(index, "DELREF"u8) ? PendingEntryDeletionPolicy.Delete
+            : context.IsWord(index, "ACKED"u8) ? PendingEntryDeletionPolicy.Acknowledged
+            : PendingEntryDeletionPolicy.None;
+        return policy != PendingEntryDeletionPolicy.None;
+    }
+
+    /// <summary>Whether some group has not read as far as an id.</summary>
+    public static bool IsUnread(this StreamView stream, StreamId id)
+    {
+        foreach (StreamGroup group in stream.Groups)
+        {
+            if (group.LastId < id)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether an id is pending in some group.</summary>
+    public static bool IsPending(this StreamView stream, StreamId id)
+    {
+        foreach (StreamGroup group in stream.Groups)
+        {
+            if (group.FindPending(id).Exists)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Removes an id from a group's pending entries, and propagates that. False if it was not pending.</summary>
+    public static bool Acknowledge(this CommandContext context, in StreamEditor stream, StreamGroup group, StreamId id)
+    {
+        if (!stream.Groups.RemovePending(group, id))
+        {
+            return false;
+        }
+
+        context.SignalChanged();
+        context.PropagateInstead(4);
+        context.PropagateArgument("XACK"u8);
+        context.PropagateArgument(context.Args[1]);
+        context.PropagateArgument(group.Name);
+        context.PropagateId(id);
+        return true;
+    }
+
+    /// <summary>Removes an id from the pending entries of all groups, and propagates that.</summary>
+    public static void AcknowledgeEverywhere(this CommandContext context, in StreamEditor stream, StreamId id)
+    {
+        foreach (StreamGroup group in stream.View.Groups)
+        {
+            context.Acknowledge(stream, group, id);
+        }
+    }
+}

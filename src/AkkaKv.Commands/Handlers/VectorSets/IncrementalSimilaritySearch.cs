@@ -1,0 +1,104 @@
+using AkkaKv.Commands.Handlers.VectorSets.Filtering;
+using AkkaKv.Commands.Search;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.VectorSets;
+using AkkaKv.Protocol;
+using AkkaKv.Search;
+using AkkaKv.Search.Execution;
+
+namespace AkkaKv.Commands.Handlers.VectorSets;
+
+/// <summary>
+/// A VSIM that runs in steps between other requests, and looks up its key before each step. If the set is gone, the request is executed again, and gets the
+/// reply that is correct by then: another set's result, an empty result or a redirection.
+/// </summary>
+internal sealed class IncrementalSimilaritySearch
+{
+    // The most comparisons per step for a search with a filter or many results, because filtering or copying an element costs much more than comparing it.
+    private const int CostlyComparisonsPerStep = 32;
+    private const int ManyResults = 100;
+    private const int ResultsPerStep = 256;
+    private const int ReplyBytesPerStep = 256 * 1024;
+
+    private readonly CommandEngine _engine;
+    private readonly int _database;
+    private readonly byte[] _key;
+    private readonly long _identity;
+    private readonly float[] _query;
+    private readonly byte[]? _filter;
+    private readonly SearchLimits _limits;
+    private readonly SimilarityOptions _options;
+
+    private IncrementalSimilaritySearch(CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options)
+    {
+        (_engine, _database, _key, _identity) = (context.Engine, context.Database.Index, context.Args[1].ToArray(), set.GetIdentity());
+        (_query, _limits, _options) = (query.ToArray(), limits, options);
+        _filter = options.HasFilter ? VectorWorkspace.OfThread.Filter.Text.ToArray() : null;
+    }
+
+    private VectorSetView Set =>
+        _engine.Store[_database].Find(_key) is { Exists: true, Type: DataType.VectorSet } entry && entry.ReadVectorSet().GetIdentity() == _identity
+            ? entry.ReadVectorSet()
+            : throw new RepeatRequestException();
+
+    /// <summary>Starts an incremental VSIM search, which replies now or later. As in Redis, there is no time limit.</summary>
+    public static void Start(CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options)
+    {
+        var search = new IncrementalSimilaritySearch(context, set, query, limits, options);
+        context.Engine.Queries.Run(context, entry: null, timeoutMs: 0, (reply, _) => search.Answer(reply));
+    }
+
+    private IEnumerable<WorkStep> Answer(ReplyWriter reply)
+    {
+        FilterEvaluator? filter = CreateFilter();
+        var matches = new SimilarityResultCollector(_limits.Count, _options);
+        var search = new IncrementalVectorSearch(Set, _query, _limits, filter, matches);
+        int comparisons = Math.Min(Set.ComparisonsPerStep, filter is not null || _limits.Count > ManyResults ? CostlyComparisonsPerStep : int.MaxValue);
+        while (!search.Advance(Set, comparisons) && filter is not { IsExhausted: true })
+        {
+            yield return default;
+        }
+
+        if (filter is { IsExhausted: true })
+        {
+            throw new SearchException(FilterEvaluator.ExhaustedError);
+        }
+
+        var sorted = new SimilarityMatchCopy[matches.Count];
+        while (matches.Count > 0)
+        {
+            sorted[matches.Count - 1] = matches.TakeFarthest();
+            if (matches.Count % ResultsPerStep == ResultsPerStep - 1)
+            {
+                yield return default;
+            }
+        }
+
+        _options.ReplyHead(reply, sorted.Length);
+        long writtenBefore = 0;
+        for (int index = 0; index < sorted.Length; index++)
+        {
+            _options.ReplyMatch(reply, sorted[index].Name, sorted[index].Distance, sorted[index].Attributes);
+            if (index % ResultsPerStep == ResultsPerStep - 1 || reply.Output.Length - writtenBefore > ReplyBytesPerStep)
+            {
+                writtenBefore = reply.Output.Length;
+                yield return default;
+            }
+        }
+    }
+
+    /// <summary>Compiles a private copy of the filter, because other commands reuse the thread's program between steps.</summary>
+    private FilterEvaluator? CreateFilter()
+    {
+        if (_filter is null)
+        {
+            return null;
+        }
+
+        var program = new FilterProgram();
+        program.Compile(_filter, out _);
+        var filter = new FilterEvaluator(program);
+        filter.Begin(Set.Count);
+        return filter;
+    }
+}

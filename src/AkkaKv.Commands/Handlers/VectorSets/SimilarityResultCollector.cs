@@ -1,0 +1,41 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Keyspace.Values.VectorSets;
+
+namespace AkkaKv.Commands.Handlers.VectorSets;
+
+/// <summary>A copy of an element, taken when a search visited it.</summary>
+internal readonly record struct SimilarityMatchCopy(byte[] Name, float Distance, byte[] Attributes);
+
+/// <summary>
+/// The nearest elements that an incremental search has found, without duplicates. They are copies, because the set may change before the reply is written.
+/// </summary>
+internal sealed class SimilarityResultCollector(int countMax, SimilarityOptions options) : IMatchCollector
+{
+    // Ordered by the complement of the rank, so that the farthest match is first. Both collections are preallocated, because growing them would make a step too
+    // slow.
+    private readonly PriorityQueue<SimilarityMatchCopy, long> _matches = new(countMax);
+    private readonly HashSet<byte[]> _names = new(countMax, ByteKeyComparer.Instance);
+
+    public int Count => _matches.Count;
+
+    public bool Wants(long rank) => Count < countMax || (_matches.TryPeek(out _, out long farthest) && rank < ~farthest);
+
+    public void Add(VectorElement element, float distance, long rank)
+    {
+        if (!options.IsNearEnough(distance) || _names.GetAlternateLookup<ReadOnlySpan<byte>>().Contains(element.Name))
+        {
+            return;
+        }
+
+        if (Count == countMax)
+        {
+            _names.Remove(TakeFarthest().Name);
+        }
+
+        var match = new SimilarityMatchCopy(element.Name.ToArray(), distance, options.WithAttributes ? element.Attributes.ToArray() : []);
+        _names.Add(match.Name);
+        _matches.Enqueue(match, ~rank);
+    }
+
+    public SimilarityMatchCopy TakeFarthest() => _matches.Dequeue();
+}

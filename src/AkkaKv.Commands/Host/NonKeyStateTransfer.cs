@@ -1,0 +1,45 @@
+using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Search;
+
+namespace AkkaKv.Commands.Host;
+
+/// <summary>
+/// Exports and imports the state other than keys (users, functions, scripts, search indexes and settings) for files, replicas and other shards.
+/// </summary>
+public sealed class NonKeyStateTransfer(CommandEngine engine)
+{
+    /// <summary>The passwords set in the node's configuration.</summary>
+    public ConfiguredPasswords Passwords { get; } = new(engine);
+
+    /// <summary>The current users in ACL file format, one line "user NAME rules" each; each character is one byte.</summary>
+    public string GetUserLines() => AclFile.Format(engine.Access);
+
+    /// <summary>The source of all function libraries, for a file or a replica.</summary>
+    public IReadOnlyList<byte[]> GetFunctionLibraries() => [.. engine.Scripts.Functions.All.Select(library => library.Code)];
+
+    /// <summary>The scripts that clients of routers call by their digests, for a shard that takes over slots.</summary>
+    public IEnumerable<byte[]> GetSharedScripts() => engine.Scripts.Shared.GetSources();
+
+    /// <summary>Requests by which a new shard gets the users and settings that were set for all shards.</summary>
+    public IEnumerable<byte[][]> GetShardSettings() => engine.ShardSettings.GetRequests(forOtherShard: true);
+
+    /// <summary>Replaces all function libraries, outside of any command. Returns null, or the error in a library, in which case nothing changes.</summary>
+    public string? ReplaceFunctionLibraries(IReadOnlyList<byte[]> libraries) => LoadFunctionLibraries(libraries, keepsOthers: false, replaces: false);
+
+    /// <summary>Loads function libraries, outside of any command. Returns an error, or null.</summary>
+    /// <param name="libraries">The libraries' source code.</param>
+    /// <param name="keepsOthers">Whether existing libraries are kept.</param>
+    /// <param name="replaces">Whether a library replaces an existing one of the same name.</param>
+    public string? LoadFunctionLibraries(IReadOnlyList<byte[]> libraries, bool keepsOthers, bool replaces) =>
+        engine.Scripts.Functions.LoadAll(libraries, keepsOthers, replaces, out _);
+
+    /// <summary>Replaces the search indexes with those of loaded data, outside of any command, and logs any that could not be loaded.</summary>
+    public void ReplaceIndexes(IndexSet indexes)
+    {
+        foreach (string loss in indexes.Losses.Concat(
+            engine.Indexes.ReplaceDefinitions(indexes.Requests).Select(problem => $"A search index is left out: {problem}")))
+        {
+            engine.Server.Log(3, loss);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Statistics;
+
+/// <summary>The run time and traffic of one command.</summary>
+/// <param name="Nanoseconds">The command's run time, excluding any time spent blocked.</param>
+/// <param name="RequestBytes">The size of the request; 0 if a script made it.</param>
+/// <param name="ReplyBytes">The size of the reply.</param>
+internal readonly record struct CommandCallCost(long Nanoseconds, long RequestBytes, long ReplyBytes)
+{
+    /// <summary>The type byte and the line end of a RESP header.</summary>
+    private const int HeaderBytes = 3;
+
+    private const int LineEndBytes = 2;
+
+    /// <summary>The size of a request as a RESP array, also if it came inline or in pieces.</summary>
+    public static long SizeOf(in Arguments request) => request.RawLength is > 0 and int length ? length : EncodedSize(request);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static long EncodedSize(in Arguments request)
+    {
+        long bytes = HeaderBytes + Digits(request.Count);
+        for (int i = 0; i < request.Count; i++)
+        {
+            int length = request[i].Length;
+            bytes += HeaderBytes + Digits(length) + LineEndBytes + (long)length;
+        }
+
+        return bytes;
+    }
+
+    private static int Digits(int number)
+    {
+        int digits = 1;
+        for (; number >= 10; number /= 10)
+        {
+            digits++;
+        }
+
+        return digits;
+    }
+}

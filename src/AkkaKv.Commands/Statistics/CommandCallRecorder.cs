@@ -1,0 +1,98 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Statistics;
+
+/// <summary>Records each command once in the statistics, the command logs and the hot keys.</summary>
+/// <remarks>
+/// A command that blocks on keys runs in two parts, and is recorded with their sum when it replies. Redis 7.0 counts the call when it blocks, and logs nothing
+/// after a timeout. Redis 8.8 does both when the wait ends, however it ends.
+/// </remarks>
+internal sealed class CommandCallRecorder(CommandEngine engine)
+{
+    private readonly ServerSettings _settings = engine.Settings;
+    private readonly ServerStatistics _statistics = engine.Statistics;
+
+    public CommandLog LargeRequests { get; } = new(engine.Settings, Setting.LargeRequestLogMaxLength);
+
+    public CommandLog LargeReplies { get; } = new(engine.Settings, Setting.LargeReplyLogMaxLength);
+
+    /// <summary>The hot key collection that HOTKEYS START began, running or stopped; null if there is none.</summary>
+    public HotKeys? HotKeys { get; set; }
+
+    /// <summary>Records a command that has replied, or that blocks on something other than keys.</summary>
+    public void Ran(ClientSession session, CommandRow row, in Arguments request, in CommandCallCost cost, bool failed, long nowMs)
+    {
+        _statistics.RecordCall(row, cost.Nanoseconds, failed);
+        Log(session, row, request, cost, nowMs);
+    }
+
+    /// <summary>Records that a command blocks on keys.</summary>
+    public void BeganWait(BlockedOnKeys wait, long nanoseconds)
+    {
+        wait.Nanoseconds = nanoseconds;
+        if (!_settings.RepliesAsRedis8)
+        {
+            _statistics.RecordCall(wait.Row, nanoseconds, failed: false);
+        }
+    }
+
+    /// <summary>Records a blocked command that has replied, which took another <paramref name="nanoseconds"/>.</summary>
+    public void EndedWait(ClientSession session, BlockedOnKeys wait, long nanoseconds, long replyBytes, bool failed, long nowMs)
+    {
+        Arguments request = wait.Request.View;
+        var cost = new CommandCallCost(wait.Nanoseconds + nanoseconds, CommandCallCost.SizeOf(request), replyBytes);
+        session.Traffic.ReplyBytes += replyBytes;
+        if (_settings.RepliesAsRedis8)
+        {
+            _statistics.RecordCall(wait.Row, cost.Nanoseconds, failed);
+        }
+        else
+        {
+            _statistics.RecordServed(wait.Row, nanoseconds, failed);
+        }
+
+        Log(session, wait.Row, request, cost, nowMs);
+    }
+
+    /// <summary>Records a blocked command whose wait was ended by a timeout or CLIENT UNBLOCK.</summary>
+    public void GaveUp(ClientSession session, bool failed)
+    {
+        if (_settings.RepliesAsRedis8 && session.Blocked is BlockedOnKeys wait)
+        {
+            EndedWait(session, wait, nanoseconds: 0, replyBytes: 0, failed, engine.Server.UnixTimeMicroseconds / 1000);
+        }
+    }
+
+    /// <summary>Whether an amount reaches a logging threshold. The comparison is unsigned, so that a negative threshold is never reached.</summary>
+    private static bool Reaches(long amount, long threshold) => (ulong)amount >= (ulong)threshold;
+
+    private void Log(ClientSession session, CommandRow row, in Arguments request, in CommandCallCost cost, long nowMs)
+    {
+        session.Traffic.Commands++;
+        if (_settings.LatencyTracking)
+        {
+            _statistics.RecordLatency(row, cost.Nanoseconds);
+        }
+
+        long microseconds = cost.Nanoseconds / 1000;
+        if (Reaches(microseconds, _settings.SlowLogSlowerThanMicroseconds))
+        {
+            engine.SlowLog.Record(row, request, session, microseconds, nowMs);
+        }
+
+        if (Reaches(cost.RequestBytes, _settings.LargeRequestBytes) && cost.RequestBytes > 0)
+        {
+            LargeRequests.Record(row, request, session, cost.RequestBytes, nowMs);
+        }
+
+        if (Reaches(cost.ReplyBytes, _settings.LargeReplyBytes))
+        {
+            LargeReplies.Record(row, request, session, cost.ReplyBytes, nowMs);
+        }
+
+        HotKeys?.Record(row, request, cost, nowMs);
+    }
+}

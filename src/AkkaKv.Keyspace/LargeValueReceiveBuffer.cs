@@ -1,0 +1,113 @@
+using System.Buffers;
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Memory;
+
+namespace AkkaKv.Keyspace;
+
+/// <summary>
+/// A receive buffer for a large value and its trailing CRLF, which then becomes the stored value without a copy; see <see cref="Store.Offered"/>. It is freed
+/// when its last reference is released, unless a store has taken it.
+/// </summary>
+/// <remarks>
+/// The owner holds the first reference. Any other thread must hold its own reference while it accesses the memory, because the owner may release at any moment.
+/// </remarks>
+public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
+{
+    /// <summary>The smallest value that gets its own receive buffer. Copying a shorter value is cheaper.</summary>
+    public const int LengthMin = 32 * 1024;
+
+    private const int LineEndLength = 2;
+
+    /// <summary>The most bytes written during one <see cref="Pin"/>.</summary>
+    private const int PopulatedAtOnce = 256 * 1024;
+
+    private readonly MemorySource _source;
+    private readonly bool _isFresh;
+    private LargeBlock* _block;
+    private int _users = 1;
+
+    internal LargeValueReceiveBuffer(int length, MemorySource source)
+    {
+        Debug.Assert(length > 0);
+        _source = source;
+        _block = LargeBlock.Create(length + LineEndLength, source, out _isFresh);
+        Length = length;
+    }
+
+    /// <summary>How many bytes the value has.</summary>
+    public int Length { get; }
+
+    /// <summary>Whether a store has taken ownership of the memory.</summary>
+    public bool IsTaken => _block == null;
+
+    /// <summary>The address of the received value's bytes.</summary>
+    public nint Address => (nint)LargeBlock.Content(_block);
+
+    /// <summary>Adds a reference to the buffer; false if the last reference was already released.</summary>
+    public bool TryUse()
+    {
+        for (var users = Volatile.Read(ref _users); users > 0; users = Volatile.Read(ref _users))
+        {
+            if (Interlocked.CompareExchange(ref _users, users + 1, users) == users)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Releases one reference to the buffer.</summary>
+    public void Release()
+    {
+        if (Interlocked.Decrement(ref _users) == 0)
+        {
+            Free();
+        }
+    }
+
+    /// <inheritdoc/>
+    public override Span<byte> GetSpan() => new(LargeBlock.Content(_block), Length + LineEndLength);
+
+    /// <summary>Keeps the memory, which never moves, from being freed. The caller is about to write from <paramref name="elementIndex"/> on.</summary>
+    /// <exception cref="ObjectDisposedException">The last reference was already released.</exception>
+    public override MemoryHandle Pin(int elementIndex = 0)
+    {
+        ObjectDisposedException.ThrowIf(!TryUse(), this);
+        var from = LargeBlock.Content(_block) + elementIndex;
+        if (_isFresh)
+        {
+            _source.Populate((byte*)((nint)from & -Environment.SystemPageSize), (nuint)Math.Min(PopulatedAtOnce, Length + LineEndLength - elementIndex));
+        }
+
+        return new MemoryHandle(from, pinnable: this);
+    }
+
+    /// <inheritdoc/>
+    public override void Unpin() => Release();
+
+    /// <summary>Whether the span is exactly this buffer's value, and no store has taken it.</summary>
+    internal bool Holds(ReadOnlySpan<byte> bytes) =>
+        _block != null && bytes.Length == Length && Unsafe.AreSame(ref MemoryMarshal.GetReference(bytes), ref *LargeBlock.Content(_block));
+
+    /// <summary>Transfers ownership of the memory to the caller. The bytes do not move.</summary>
+    internal LargeBlock* Take()
+    {
+        var block = _block;
+        _block = null;
+        return block;
+    }
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing) => Release();
+
+    private void Free()
+    {
+        if (_block != null)
+        {
+            LargeBlock.Free(Take(), _source);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Streams;
+
+namespace AkkaKv.Keyspace.Snapshots;
+
+/// <summary>
+/// Snapshot iteration over one consumer group, in RDB order: its pending entries, each consumer with its pending entries, then the nacked entries.
+/// </summary>
+internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnapshotIterator
+{
+    private readonly ConsumerGroupState* _state;
+    private readonly ConsumerGroupState _start;
+    private readonly NativeHeap _owner;
+    private readonly NestedSnapshotIterators<ConsumerSnapshotIterator> _consumers;
+    private readonly PendingEntriesSnapshotIterator _nacked;
+    private ConsumerSnapshotIterator? _consumer;
+    private bool _isBegun;
+    private bool _isAtConsumers;
+    private bool _isAtNacked;
+
+    /// <summary>Begins a snapshot iteration over a consumer group in its current state.</summary>
+    /// <param name="element">The block that stores the consumer group.</param>
+    /// <param name="owner">The heap that holds the consumer group.</param>
+    /// <param name="bit">The snapshot's bit in the visited marks of entries.</param>
+    /// <param name="heap">The snapshot's heap, for copies.</param>
+    public ConsumerGroupSnapshotIterator(EntryBlock element, NativeHeap owner, byte bit, NativeHeap heap)
+        : base(element, &ConsumerGroupState.Of(element)->Pending, heap)
+    {
+        _state = ConsumerGroupState.Of(element);
+        _start = *_state;
+        _owner = owner;
+        _nacked = new PendingEntriesSnapshotIterator(element, &_state->Nacked, heap);
+        _consumers = new NestedSnapshotIterators<ConsumerSnapshotIterator>(owner, bit, consumer => new ConsumerSnapshotIterator(consumer, heap));
+    }
+
+    /// <summary>Call before a consumer, or a delivery to it, changes. A nacked entry has no consumer.</summary>
+    public void BeforeChange(EntryBlock consumer, StreamId? delivery)
+    {
+        var walk = consumer.IsNull ? null : _consumers.Find(consumer);
+        if (delivery is not { } id)
+        {
+            return;
+        }
+
+        BeforeChange(id);
+        walk?.BeforeChange(id);
+        if (consumer.IsNull && new PendingEntry(new IdTree(&_state->Pending, null).Find(id)) is { Exists: true, IsNacked: true } nacked)
+        {
+            _nacked.BeforeChange(nacked.State->TimeKey);
+        }
+    }
+
+    /// <summary>Call before a consumer is freed, after all its deliveries have been recorded.</summary>
+    public void BeforeRemoval(EntryBlock consumer)
+    {
+        if (_consumers.Find(consumer) is not { } walk)
+        {
+            return;
+        }
+
+        _consumers.Forget(walk);
+        walk.BeforeRemoval();
+    }
+
+    /// <summary>Gets the consumer group's next part, of kind <see cref="StreamGroupPartKind.None"/> if this step found nothing. Returns false when the whole group has been visited.</summary>
+    /// <param name="buffer">The buffer that receives the pending entries of the next part.</param>
+    /// <param name="part">The next part of the consumer group.</param>
+    public bool TryNext(Span<StreamDelivery> buffer, out StreamGroupPart part)
+    {
+        part = default;
+        if (!_isBegun)
+        {
+            _isBegun = true;
+            part = new StreamGroupPart(StreamGroupPartKind.Group)
+            {
+                Name = Name,
+                Count = PendingCount,
+                LastId = _start.LastId,
+                EntriesRead = _start.EntriesRead,
+            };
+            return true;
+        }
+
+        if (!IsDone)
+        {
+            part = new StreamGroupPart(StreamGroupPartKind.Pending) { Deliveries = buffer[..Next(buffer)] };
+            return true;
+        }
+
+        if (!_isAtConsumers)
+        {
+            _isAtConsumers = true;
+            part = new StreamGroupPart(StreamGroupPartKind.Consumers) { Count = _start.Consumers.Count };
+            return true;
+        }
+
+        if (!_isAtNacked)
+        {
+            _isAtNacked = !TryNextOfConsumers(buffer, out part);
+            if (_isAtNacked)
+            {
+                part = new StreamGroupPart(StreamGroupPartKind.NackedCount) { Count = _nacked.PendingCount };
+            }
+
+            return true;
+        }
+
+        if (_nacked.IsDone)
+        {
+            return false;
+        }
+
+        part = new StreamGroupPart(StreamGroupPartKind.Nacked) { Deliveries = buffer[.._nacked.Next(buffer)] };
+        return true;
+    }
+
+    private bool TryNextOfConsumers(Span<StreamDelivery> buffer, out StreamGroupPart part)
+    {
+        part = default;
+        if (_consumer is { IsDone: false })
+        {
+            part = new StreamGroupPart(StreamGroupPartKind.ConsumerPending) { Deliveries = buffer[.._consumer.Next(buffer)] };
+            return true;
+        }
+
+        if (_consumer != null)
+        {
+            _consumers.Forget(_consumer);
+        }
+
+        if (!_consumers.TryNext(new HashTable(&_state->Consumers, _owner, hasher: null), out _consumer))
+        {
+            return false;
+        }
+
+        if (_consumer != null)
+        {
+            part = new StreamGroupPart(StreamGroupPartKind.Consumer)
+            {
+                Name = _consumer.Name,
+                Count = _consumer.PendingCount,
+                SeenAtMs = _consumer.SeenAtMs,
+                ActiveAtMs = _consumer.ActiveAtMs,
+            };
+        }
+
+        return true;
+    }
+}
+
+/// <summary>Snapshot iteration over one consumer's pending entries.</summary>
+internal sealed unsafe class ConsumerSnapshotIterator(EntryBlock element, NativeHeap heap) : PendingEntriesSnapshotIterator(element, &ConsumerState.Of(element)->Pending, heap)
+{
+    /// <summary>The consumer's last-seen time at the snapshot's start, Unix milliseconds.</summary>
+    public long SeenAtMs { get; } = ConsumerState.Of(element)->SeenAtMs;
+
+    /// <summary>The consumer's <see cref="StreamConsumer.ActiveAtMs"/> at the snapshot's start.</summary>
+    public long ActiveAtMs { get; } = ConsumerState.Of(element)->ActiveAtMs;
+}

@@ -1,0 +1,77 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Snapshots;
+
+/// <summary>Snapshot iteration over the elements of a large hash, set or sorted set, in the order of its table.</summary>
+internal sealed unsafe class HashTableSnapshotIterator : LargeValueSnapshotIterator
+{
+    private readonly SavedEntryCopies _changed;
+    private ulong _cursor;
+    private bool _isWalked;
+
+    public HashTableSnapshotIterator(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
+        : base(contents, entry, bit, heap)
+    {
+        _changed = new SavedEntryCopies(heap);
+        Count = ValueTypes.StructureOf(entry).TableOf(entry)->Count;
+        if (entry.HasExpiringFields)
+        {
+            NextFieldExpiryMs = new HashView(entry, contents.Hasher).NextFieldExpiryMs;
+        }
+    }
+
+    /// <summary>Copies an element that is about to change, if the snapshot has not visited it.</summary>
+    public void BeforeChange(EntryBlock element)
+    {
+        if (!IsUnseen(element.SnapshotMarks))
+        {
+            return;
+        }
+
+        _changed.Push(element, Contents.Hasher);
+        element.SnapshotMarks ^= Bit;
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>Each step of the snapshot visits one copy of a changed element, or the elements of one bucket.</remarks>
+    public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
+    {
+        if (_changed.Count > 0)
+        {
+            visit?.Invoke(ref state, database, Part(SnapshotPartKind.Element) with { Element = new Entry(_changed.Last) });
+            _changed.Pop();
+        }
+        else if (!_isWalked)
+        {
+            var walker = new ElementScanState<TState> { Walk = this, Database = database, State = ref state, Visit = visit };
+            var table = new HashTable(ValueTypes.StructureOf(Block).TableOf(Block), Contents.Heap, Contents.Hasher);
+            _cursor = TableIteration.Scan(table, _cursor, ref walker, static (ref ElementScanState<TState> it, Entry element) => it.See(element));
+            _isWalked = _cursor == 0;
+        }
+
+        return _isWalked && _changed.Count == 0;
+    }
+
+    private ref struct ElementScanState<TState>
+    {
+        public HashTableSnapshotIterator Walk;
+        public int Database;
+        public ref TState State;
+        public SnapshotPartVisitor<TState>? Visit;
+
+        public readonly void See(Entry element)
+        {
+            var block = element.Block;
+            if (!Walk.IsUnseen(block.SnapshotMarks))
+            {
+                return;
+            }
+
+            Visit?.Invoke(ref State, Database, Walk.Part(SnapshotPartKind.Element) with { Element = element });
+            block.SnapshotMarks ^= Walk.Bit;
+        }
+    }
+}

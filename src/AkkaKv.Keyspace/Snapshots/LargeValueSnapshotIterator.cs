@@ -1,0 +1,69 @@
+using AkkaKv.Keyspace.Memory;
+
+namespace AkkaKv.Keyspace.Snapshots;
+
+/// <summary>
+/// Snapshot iteration over one large value, which works like that over a database. Unvisited elements are copied before they change. A value whose key is
+/// removed meanwhile is kept until the walk is done.
+/// </summary>
+internal abstract class LargeValueSnapshotIterator
+{
+    private readonly EntryBlock _head;
+
+    /// <summary>Begins a snapshot iteration over an entry's value in its current state.</summary>
+    /// <param name="contents">The contents of the database that holds the entry.</param>
+    /// <param name="entry">The entry whose large value the snapshot iterates over.</param>
+    /// <param name="bit">The snapshot's bit in the visited marks of entries.</param>
+    /// <param name="heap">The snapshot's heap, for copies.</param>
+    protected LargeValueSnapshotIterator(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
+    {
+        Contents = contents;
+        Bit = bit;
+        Heap = heap;
+        Block = entry;
+        _head = SavedEntryCopies.CopyKey(entry, heap);
+    }
+
+    /// <summary>The block of the large value's key. The block may move, and may outlive the key.</summary>
+    public EntryBlock Block { get; set; }
+
+    /// <summary>The value's number of elements, or a list's number of nodes, at the start of the snapshot.</summary>
+    public long Count { get; protected init; }
+
+    /// <summary>For a hash with expiring fields, the earliest expiry at the start; otherwise <see cref="Database.NoExpiry"/>.</summary>
+    protected long NextFieldExpiryMs { get; init; } = Database.NoExpiry;
+
+    /// <summary>Bytes of memory that a stream took at the start of the snapshot.</summary>
+    protected long StreamBytes { get; init; }
+
+    /// <summary>The RDB type that a stream needed at the start of the snapshot.</summary>
+    protected byte StreamRdbType { get; init; }
+
+    /// <summary>The contents of the database that holds the large value.</summary>
+    protected DatabaseContents Contents { get; }
+
+    /// <summary>The snapshot's bit in the visited marks of entries.</summary>
+    protected byte Bit { get; }
+
+    /// <summary>The snapshot's heap, which holds copies of changed elements.</summary>
+    protected NativeHeap Heap { get; }
+
+    /// <summary>Visits the next part of the large value. Returns true when the whole value has been visited.</summary>
+    /// <param name="database">The database number, passed to the visitor callback.</param>
+    /// <param name="state">The caller's state, passed to the visitor callback.</param>
+    /// <param name="visit">Called for each part; null if the snapshot was abandoned.</param>
+    public abstract bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit);
+
+    /// <summary>Creates a snapshot part that carries the large value's key and element count.</summary>
+    public SnapshotPart Part(SnapshotPartKind kind) =>
+        new(kind, new Entry(_head), Count) { NextFieldExpiryMs = NextFieldExpiryMs, StreamBytes = StreamBytes, StreamRdbType = StreamRdbType };
+
+    /// <summary>Creates the snapshot part that marks the end of the large value.</summary>
+    public virtual SnapshotPart End() => Part(SnapshotPartKind.End);
+
+    /// <summary>Frees the memory of a finished snapshot iteration.</summary>
+    public virtual void Free() => _head.FreeBlocks(Heap);
+
+    /// <summary>Whether a block with these marks existed at the snapshot's start and has not been visited.</summary>
+    protected bool IsUnseen(byte marks) => ((marks ^ Contents.Heap.EntryMarks) & Bit) != 0;
+}

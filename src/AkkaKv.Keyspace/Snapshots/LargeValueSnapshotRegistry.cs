@@ -1,0 +1,170 @@
+using System.Diagnostics.CodeAnalysis;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Lists;
+using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Snapshots;
+
+/// <summary>
+/// Tracks which snapshots are walking which large values of one heap. The root of such a value holds a link number by which writers find the walks; it is 0 if
+/// there are none, as is usual.
+/// </summary>
+internal sealed unsafe class LargeValueSnapshotRegistry
+{
+    private readonly Dictionary<uint, ValueUnderSnapshot> _walked = [];
+    private uint _lastLink;
+
+    /// <summary>Registers a snapshot's iteration over a large value.</summary>
+    public void Add(LargeValueSnapshotIterator walk)
+    {
+        var link = LinkOf(walk.Block);
+        if (*link == 0)
+        {
+            *link = NextLink();
+            _walked.Add(*link, new ValueUnderSnapshot());
+        }
+
+        _walked[*link].Walks.Add(walk);
+    }
+
+    /// <summary>Notifies the snapshots iterating over a value before one of its elements is changed or removed.</summary>
+    public void BeforeChange(uint link, EntryBlock element)
+    {
+        foreach (var walk in _walked[link].Walks)
+        {
+            ((HashTableSnapshotIterator)walk).BeforeChange(element);
+        }
+    }
+
+    /// <summary>Notifies the snapshots iterating over a list before one of its nodes is changed or freed.</summary>
+    public void BeforeChange(uint link, ListNode node)
+    {
+        foreach (var walk in _walked[link].Walks)
+        {
+            ((ListSnapshotIterator)walk).BeforeChange(node);
+        }
+    }
+
+    /// <summary>Notifies the snapshots iterating over a stream before one of its nodes is changed or freed.</summary>
+    public void BeforeChange(uint link, StreamBlock node)
+    {
+        foreach (var walk in _walked[link].Walks)
+        {
+            ((StreamSnapshotIterator)walk).BeforeChange(node);
+        }
+    }
+
+    /// <summary>Notifies the snapshots iterating over a stream before one of its consumer groups is changed.</summary>
+    public void BeforeChange(uint link, EntryBlock group, EntryBlock consumer, StreamId? delivery)
+    {
+        foreach (var walk in _walked[link].Walks)
+        {
+            ((StreamSnapshotIterator)walk).BeforeChange(group, consumer, delivery);
+        }
+    }
+
+    /// <summary>Notifies the snapshots iterating over a stream before one of its producers is changed or freed.</summary>
+    public void BeforeProducerChange(uint link, EntryBlock producer)
+    {
+        foreach (var walk in _walked[link].Walks)
+        {
+            ((StreamSnapshotIterator)walk).BeforeProducerChange(producer);
+        }
+    }
+
+    /// <summary>Call before a consumer is freed, after the change of each of its deliveries has been reported.</summary>
+    public void BeforeRemoval(uint link, EntryBlock group, EntryBlock consumer)
+    {
+        foreach (var walk in _walked[link].Walks)
+        {
+            ((StreamSnapshotIterator)walk).BeforeRemoval(group, consumer);
+        }
+    }
+
+    /// <summary>Keeps a removed consumer group, wrapped in a keyless stream, until the snapshots have finished iterating over its stream.</summary>
+    public void Keep(uint link, EntryBlock group) => _walked[link].Groups.Add(group);
+
+    /// <summary>Updates the walks of a value whose root has moved to a new key block.</summary>
+    public void Moved(EntryBlock successor)
+    {
+        if (!TryFind(successor, out var walked))
+        {
+            return;
+        }
+
+        foreach (var walk in walked.Walks)
+        {
+            walk.Block = successor;
+        }
+    }
+
+    /// <summary>Call when a value's key is removed. Returns true if the value is being walked and must stay; <see cref="End"/> then frees it.</summary>
+    public bool Keep(EntryBlock entry)
+    {
+        if (!TryFind(entry, out var walked))
+        {
+            return false;
+        }
+
+        walked.HasNoKey = true;
+        return true;
+    }
+
+    /// <summary>Ends a snapshot's iteration over a large value, and frees the values that only this iteration still needed.</summary>
+    public void End(LargeValueSnapshotIterator walk, ValueReclaimer reclaimer)
+    {
+        var link = LinkOf(walk.Block);
+        var walked = _walked[*link];
+        walked.Walks.Remove(walk);
+        if (walked.Walks.Count > 0)
+        {
+            return;
+        }
+
+        _walked.Remove(*link);
+        *link = 0;
+        foreach (var group in walked.Groups)
+        {
+            reclaimer.Free(group);
+        }
+
+        if (walked.HasNoKey)
+        {
+            reclaimer.Free(walk.Block);
+        }
+    }
+
+    private static uint* LinkOf(EntryBlock entry) => ValueTypes.PartsOf(entry.Type).SnapshotLinkOf(entry);
+
+    private bool TryFind(EntryBlock entry, [NotNullWhen(true)] out ValueUnderSnapshot? walked)
+    {
+        walked = null;
+        if (!ValueTypes.HasParts(entry.Type))
+        {
+            return false;
+        }
+
+        var link = LinkOf(entry);
+        return *link != 0 && _walked.TryGetValue(*link, out walked);
+    }
+
+    private uint NextLink()
+    {
+        do
+        {
+            _lastLink++;
+        }
+        while (_lastLink == 0 || _walked.ContainsKey(_lastLink));
+        return _lastLink;
+    }
+
+    private sealed class ValueUnderSnapshot
+    {
+        public List<LargeValueSnapshotIterator> Walks { get; } = [];
+
+        public List<EntryBlock> Groups { get; } = [];
+
+        public bool HasNoKey { get; set; }
+    }
+}

@@ -1,0 +1,56 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+
+namespace AkkaKv.Keyspace.Snapshots;
+
+/// <summary>
+/// Snapshot iteration over a table whose elements each need their own walk: a stream's groups or a group's consumers. An element's walk begins when it is
+/// reached or before it changes; its mark records that, as for the database's entries.
+/// </summary>
+/// <param name="heap">The heap that holds the stream's groups or consumers.</param>
+/// <param name="bit">The snapshot's bit in the visited marks of entries.</param>
+/// <param name="begin">Begins the snapshot iteration over one group or consumer in its current state.</param>
+internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, Func<EntryBlock, TWalk> begin)
+    where TWalk : PendingEntriesSnapshotIterator
+{
+    private readonly Dictionary<nint, TWalk> _begun = [];
+    private readonly Queue<TWalk> _waiting = new();
+    private ulong _cursor;
+    private bool _isScanned;
+
+    /// <summary>The walk of an element that is about to change; null if the element is newer than the snapshot or was already visited.</summary>
+    public unsafe TWalk? Find(EntryBlock element)
+    {
+        BeginIfUnseen(element);
+        return _begun.GetValueOrDefault((nint)element.Address);
+    }
+
+    /// <summary>Looks for the next element in at most one bucket, so it may find none. Returns false when all have been visited.</summary>
+    public bool TryNext(HashTable table, out TWalk? next)
+    {
+        if (_waiting.Count == 0 && !_isScanned)
+        {
+            var walks = this;
+            _cursor = TableIteration.Scan(table, _cursor, ref walks, static (ref NestedSnapshotIterators<TWalk> it, Entry element) => it.BeginIfUnseen(element.Block));
+            _isScanned = _cursor == 0;
+        }
+
+        return _waiting.TryDequeue(out next) || !_isScanned;
+    }
+
+    /// <summary>Stops tracking the snapshot iteration of a group or consumer that has been visited or is about to be freed.</summary>
+    public unsafe void Forget(TWalk walk) => _begun.Remove((nint)walk.Element.Address);
+
+    private unsafe void BeginIfUnseen(EntryBlock element)
+    {
+        if (((element.SnapshotMarks ^ heap.EntryMarks) & bit) == 0)
+        {
+            return;
+        }
+
+        var walk = begin(element);
+        _begun.Add((nint)element.Address, walk);
+        _waiting.Enqueue(walk);
+        element.SnapshotMarks ^= bit;
+    }
+}

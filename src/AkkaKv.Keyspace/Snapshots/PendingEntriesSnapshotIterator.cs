@@ -1,0 +1,137 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Streams;
+
+namespace AkkaKv.Keyspace.Snapshots;
+
+/// <summary>
+/// Snapshot iteration over the pending entries of a consumer group or consumer, in id order, a few dozen at a time. Before a delivery is added, changed or
+/// removed, its old state (or its absence) is recorded here, and the walk prefers that record to the tree. Ids already visited, or above the last id at the
+/// start, need no record, so delivering new entries costs nothing.
+/// </summary>
+internal unsafe class PendingEntriesSnapshotIterator
+{
+    private readonly NativeHeap _heap;
+    private readonly StreamId _last;
+    private IdTreeRoot* _pending;
+    private byte[]? _name;
+
+    // The old state of changed deliveries by id: a copy, or null if the delivery did not exist.
+    private IdTreeRoot _changed;
+    private StreamId _next;
+
+    /// <summary>Begins a snapshot iteration over the pending entries of a consumer group or consumer.</summary>
+    /// <param name="element">The block that stores the consumer group or consumer.</param>
+    /// <param name="pending">The current pending entries.</param>
+    /// <param name="heap">The snapshot's heap, for copies.</param>
+    public PendingEntriesSnapshotIterator(EntryBlock element, IdTreeRoot* pending, NativeHeap heap)
+    {
+        Element = element;
+        _pending = pending;
+        _heap = heap;
+        PendingCount = pending->Count;
+        IsDone = PendingCount == 0;
+        _last = IsDone ? default : new IdTree(pending, null).Last.Id;
+    }
+
+    /// <summary>The block that stores the consumer group or consumer; a null block after its removal.</summary>
+    public EntryBlock Element { get; private set; }
+
+    /// <summary>The name of the group or consumer.</summary>
+    public ReadOnlySpan<byte> Name => _name ?? Element.Key;
+
+    /// <summary>The number of pending entries at the start of the snapshot.</summary>
+    public long PendingCount { get; }
+
+    /// <summary>Whether the snapshot has visited all pending entries.</summary>
+    public bool IsDone { get; private set; }
+
+    /// <summary>Call before a delivery is added, changed or removed.</summary>
+    public void BeforeChange(StreamId id)
+    {
+        if (IsDone || id < _next || id > _last)
+        {
+            return;
+        }
+
+        fixed (IdTreeRoot* root = &_changed)
+        {
+            var changed = new IdTree(root, _heap);
+            if (changed.Find(id).Exists)
+            {
+                return;
+            }
+
+            var position = new IdTree(_pending, null).Find(id);
+            PendingEntryState* copy = null;
+            if (position.Exists)
+            {
+                copy = PendingEntryState.Create(_heap);
+                *copy = *(PendingEntryState*)position.Value;
+            }
+
+            changed.Insert(id, (byte*)copy);
+        }
+    }
+
+    /// <summary>Call before a consumer's element is freed, after all its deliveries have been recorded.</summary>
+    public void BeforeRemoval()
+    {
+        _name = Element.Key.ToArray();
+        Element = default;
+        _pending = null;
+    }
+
+    /// <summary>
+    /// Examines as many deliveries as the buffer holds, and returns how many of them existed at the start. It may return 0 before the walk is done.
+    /// </summary>
+    public int Next(Span<StreamDelivery> found)
+    {
+        fixed (IdTreeRoot* root = &_changed)
+        {
+            var changes = new IdTree(root, _heap);
+            var changed = changes.First;
+            var pending = _pending == null ? default : new IdTree(_pending, null).Seek(_next);
+            var count = 0;
+            for (var looked = 0; looked < found.Length && !IsDone; looked++)
+            {
+                var isChanged = changed.Exists && (!pending.Exists || changed.Id <= pending.Id);
+                var id = isChanged ? changed.Id : pending.Exists ? pending.Id : _last;
+                var state = (PendingEntryState*)(isChanged ? changed.Value : pending.Exists && id <= _last ? pending.Value : null);
+                if (state != null)
+                {
+                    found[count++] = new StreamDelivery(state->Id, state->DeliveredAtMs, state->Deliveries);
+                }
+
+                if (pending.Exists && pending.Id == id)
+                {
+                    pending = pending.Next;
+                }
+
+                if (isChanged)
+                {
+                    changed = changed.Next;
+                }
+
+                IsDone = id >= _last || !id.TryNext(out _next);
+            }
+
+            Forget(changes);
+            return count;
+        }
+    }
+
+    /// <summary>Frees the records of deliveries already visited.</summary>
+    private void Forget(IdTree changes)
+    {
+        for (var first = changes.First; first.Exists && (IsDone || first.Id < _next); first = changes.First)
+        {
+            if (first.Value != null)
+            {
+                PendingEntryState.Free((PendingEntryState*)first.Value, _heap);
+            }
+
+            changes.Remove(first.Id);
+        }
+    }
+}

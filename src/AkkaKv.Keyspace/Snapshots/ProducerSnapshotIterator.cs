@@ -1,0 +1,53 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Streams;
+
+namespace AkkaKv.Keyspace.Snapshots;
+
+/// <summary>
+/// Snapshot iteration over a stream's producers. A producer has a bounded number of ids, so it is copied whole when it is reached or before it changes.
+/// </summary>
+/// <param name="contents">The contents of the database that holds the stream.</param>
+/// <param name="bit">The snapshot's bit in the visited marks of entries.</param>
+/// <param name="heap">The snapshot's heap, for copies.</param>
+internal sealed unsafe class ProducerSnapshotIterator(DatabaseContents contents, byte bit, NativeHeap heap)
+{
+    private readonly Queue<EntryBlock> _copies = new();
+    private EntryBlock _current;
+    private ulong _cursor;
+    private bool _isScanned;
+
+    /// <summary>Copies a stream producer that existed at the start of the snapshot and has not been visited.</summary>
+    public void CopyIfUnseen(EntryBlock producer)
+    {
+        if (((producer.SnapshotMarks ^ contents.Heap.EntryMarks) & bit) == 0)
+        {
+            return;
+        }
+
+        _copies.Enqueue(ProducerState.Copy(producer, heap, contents.Hasher));
+        producer.SnapshotMarks ^= bit;
+    }
+
+    /// <summary>Looks for the stream's next producer in at most one bucket, so it may find none. The producer is valid until the next call. Returns false when all have been visited.</summary>
+    public bool TryNext(ProducersRoot* root, out EntryBlock producer)
+    {
+        if (!_current.IsNull)
+        {
+            ProducerState.FreeIds(_current, heap);
+            _current.FreeBlocks(heap);
+        }
+
+        if (_copies.Count == 0 && !_isScanned)
+        {
+            var walk = this;
+            var table = new HashTable(&root->Producers, contents.Heap, contents.Hasher);
+            _cursor = TableIteration.Scan(table, _cursor, ref walk, static (ref ProducerSnapshotIterator it, Entry element) => it.CopyIfUnseen(element.Block));
+            _isScanned = _cursor == 0;
+        }
+
+        var isFound = _copies.TryDequeue(out _current);
+        producer = _current;
+        return isFound || !_isScanned;
+    }
+}

@@ -1,0 +1,175 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Snapshots;
+
+/// <summary>Snapshot iteration over a large stream: its nodes as for a list, its metadata (copied at the start), its groups, then its producers.</summary>
+internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
+{
+    private const int DeliveriesAtOnce = 64;
+
+    private readonly (StreamId Id, nint Block)[] _nodes;
+    private readonly Dictionary<nint, StreamBlock> _changed = [];
+    private readonly EntryBlock _start;
+    private readonly NestedSnapshotIterators<ConsumerGroupSnapshotIterator> _groups;
+    private readonly StreamDelivery[] _deliveries = new StreamDelivery[DeliveriesAtOnce];
+    private readonly IdempotencyState _idempotency;
+    private readonly ProducerSnapshotIterator _producers;
+    private ConsumerGroupSnapshotIterator? _group;
+    private bool _isAtProducers;
+    private bool _isStateVisited;
+    private int _next;
+
+    public StreamSnapshotIterator(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
+        : base(contents, entry, bit, heap)
+    {
+        var root = (StreamRoot*)entry.ValueAddress;
+        _nodes = new (StreamId, nint)[root->Nodes.Count];
+        var position = new IdTree(&root->Nodes, null).First;
+        for (var i = 0; i < _nodes.Length; i++, position = position.Next)
+        {
+            _nodes[i] = (position.Id, (nint)position.Value);
+        }
+
+        (Count, StreamBytes) = (_nodes.Length, root->Bytes);
+        var view = new StreamView(entry, contents.Hasher);
+        (StreamRdbType, _idempotency) = (view.RdbType, view.Idempotency);
+        _producers = new ProducerSnapshotIterator(contents, bit, heap);
+
+        _start = EntryBlock.Create(heap, default, sizeof(StreamRoot), sizeof(StreamRoot), expirySpace: false);
+        _start.SetTypeAndLayout(DataType.Stream, ValueLayout.Structured);
+        var state = *root;
+        (state.Nodes, state.Groups, state.SnapshotLink) = (default, new TableRoot { Count = root->Groups.Count }, 0);
+        state.Producers = null;
+        *(StreamRoot*)_start.ValueAddress = state;
+        _groups = new NestedSnapshotIterators<ConsumerGroupSnapshotIterator>(contents.Heap, bit, group => new ConsumerGroupSnapshotIterator(group, contents.Heap, bit, heap));
+    }
+
+    /// <summary>Copies a stream node that is about to be changed or freed, if the snapshot has not visited it.</summary>
+    public void BeforeChange(StreamBlock node)
+    {
+        if (!IsUnseen(node.SnapshotMarks))
+        {
+            return;
+        }
+
+        _changed.Add((nint)node.Address, StreamBlock.Create(Heap, node.Pack));
+        node.SnapshotMarks ^= Bit;
+    }
+
+    /// <summary>Records the old state before a group changes: its position or existence, and optionally a consumer and a delivery to it.</summary>
+    public void BeforeChange(EntryBlock group, EntryBlock consumer, StreamId? delivery)
+    {
+        if (_groups.Find(group) is { } walk)
+        {
+            walk.BeforeChange(consumer, delivery);
+        }
+    }
+
+    /// <summary>Call before a consumer is freed, after all its deliveries have been recorded.</summary>
+    public void BeforeRemoval(EntryBlock group, EntryBlock consumer) => _groups.Find(group)?.BeforeRemoval(consumer);
+
+    /// <summary>Call before a stream producer is changed or freed, so that the snapshot can copy it.</summary>
+    public void BeforeProducerChange(EntryBlock producer) => _producers.CopyIfUnseen(producer);
+
+    /// <inheritdoc/>
+    /// <remarks>Each step of the snapshot visits one stream node, a few dozen pending entries, or one producer.</remarks>
+    public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
+    {
+        if (_next < _nodes.Length)
+        {
+            VisitNode(database, ref state, visit);
+            return false;
+        }
+
+        if (!_isStateVisited)
+        {
+            _isStateVisited = true;
+            visit?.Invoke(ref state, database, Part(SnapshotPartKind.Stream) with { Stream = new StreamView(_start, Contents.Hasher) });
+            return false;
+        }
+
+        if (_isAtProducers)
+        {
+            return StepProducers(database, ref state, visit);
+        }
+
+        if (_group != null && _group.TryNext(_deliveries, out var part))
+        {
+            if (part.Kind != StreamGroupPartKind.None)
+            {
+                visit?.Invoke(ref state, database, Part(SnapshotPartKind.Group) with { Group = part });
+            }
+
+            return false;
+        }
+
+        if (_group != null)
+        {
+            _groups.Forget(_group);
+        }
+
+        if (_groups.TryNext(new HashTable(&((StreamRoot*)Block.ValueAddress)->Groups, Contents.Heap, Contents.Hasher), out _group))
+        {
+            return false;
+        }
+
+        if (StreamRdbType < RdbValueType.StreamListpacks4)
+        {
+            return true;
+        }
+
+        _isAtProducers = true;
+        visit?.Invoke(ref state, database, Part(SnapshotPartKind.Idempotency) with { Idempotency = _idempotency });
+        return _idempotency.ProducerCount == 0;
+    }
+
+    /// <inheritdoc/>
+    public override SnapshotPart End() => base.End() with { Idempotency = _idempotency };
+
+    /// <inheritdoc/>
+    public override void Free()
+    {
+        _start.FreeBlocks(Heap);
+        base.Free();
+    }
+
+    private bool StepProducers<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
+    {
+        if (!_producers.TryNext(((StreamRoot*)Block.ValueAddress)->Producers, out var producer))
+        {
+            return true;
+        }
+
+        if (!producer.IsNull)
+        {
+            visit?.Invoke(ref state, database, Part(SnapshotPartKind.Producer) with { Producer = new StreamProducer(producer) });
+        }
+
+        return false;
+    }
+
+    private void VisitNode<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
+    {
+        // If the snapshot has a copy of the stream node, the recorded address may have been freed or reused for another node.
+        var (id, address) = _nodes[_next++];
+        var isCopy = _changed.Remove(address, out var node);
+        if (!isCopy)
+        {
+            node = new StreamBlock((byte*)address);
+        }
+
+        visit?.Invoke(ref state, database, Part(SnapshotPartKind.Element) with { StreamNodeId = id, Entries = node.Pack });
+        if (isCopy)
+        {
+            node.Free(Heap);
+        }
+        else
+        {
+            node.SnapshotMarks ^= Bit;
+        }
+    }
+}

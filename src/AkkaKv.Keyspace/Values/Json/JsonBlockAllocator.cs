@@ -1,0 +1,232 @@
+using AkkaKv.Keyspace.Memory;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>
+/// Allocates and frees the boxes and tables of one document, and counts their bytes in its root. A method that gets no memory leaves the document as it was.
+/// </summary>
+internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* root)
+{
+    /// <summary>Stores a copy of a packed JSON value of any size in an unused table cell.</summary>
+    public void Store(byte* cell, JsonValue value)
+    {
+        var packed = value.Packed;
+        if (packed.Length > JsonTag.PackedMax && value.IsContainer)
+        {
+            StoreAsTable(cell, value);
+        }
+        else
+        {
+            packed.CopyTo(new Span<byte>(Reserve(cell, packed.Length), packed.Length));
+        }
+    }
+
+    /// <summary>Converts a packed JSON array or object to a table of its children, and stores the table in an unused cell.</summary>
+    public void StoreAsTable(byte* cell, JsonValue container)
+    {
+        var table = CreateTable(cell, JsonTable.Empty(container.Kind == JsonKind.Object, container.Count));
+        var row = stackalloc byte[2 * JsonTag.CellSize];
+        var isStored = false;
+        try
+        {
+            foreach (var child in container)
+            {
+                if (table->HasNames)
+                {
+                    StoreMember(row, child.Name, child.Value);
+                }
+                else
+                {
+                    Store(row, child.Value);
+                }
+
+                JsonTable.Append(table, row);
+            }
+
+            isStored = true;
+        }
+        finally
+        {
+            if (!isStored)
+            {
+                Free(cell);
+            }
+        }
+    }
+
+    /// <summary>Stores a JSON object member's name and value in two unused table cells.</summary>
+    public void StoreMember(byte* row, ReadOnlySpan<byte> name, JsonValue value)
+    {
+        var head = Reserve(row, JsonTag.StringHeadSize(name.Length) + name.Length);
+        name.CopyTo(new Span<byte>(JsonTag.WriteStringHead(head, name.Length), name.Length));
+        try
+        {
+            Store(row + JsonTag.CellSize, value);
+        }
+        catch (OutOfMemoryException)
+        {
+            Free(row);
+            throw;
+        }
+    }
+
+    /// <summary>Resizes the storage of a cell's packed JSON value, keeping its first <paramref name="kept"/> bytes, and returns the new address.</summary>
+    public byte* Resize(byte* cell, int kept, int size)
+    {
+        var room = *cell == JsonTag.Box ? NativeHeap.CapacityOf(JsonTag.BlockOf(cell), JsonTag.SizeClassOf(cell)) : JsonTag.CellSize;
+        if (size <= room && (size >= room / 2 || *cell != JsonTag.Box))
+        {
+            return JsonTag.Unbox(cell);
+        }
+
+        // A long string gets room to grow, so that appending to it is not quadratic.
+        var successor = stackalloc byte[JsonTag.CellSize];
+        var target = Reserve(successor, size > JsonTag.PackedMax ? size + (size / 8) : size);
+        Buffer.MemoryCopy(JsonTag.Unbox(cell), target, size, kept);
+        Replace(cell, successor);
+        return JsonTag.Unbox(cell);
+    }
+
+    /// <summary>Replaces the JSON value in a table cell with that of another cell, and frees the old value.</summary>
+    public void Replace(byte* cell, byte* successor)
+    {
+        Free(cell);
+        Buffer.MemoryCopy(successor, cell, JsonTag.CellSize, JsonTag.CellSize);
+    }
+
+    /// <summary>Makes room to append rows to the JSON table that a cell refers to, and returns the table. The positions of members may change.</summary>
+    public JsonTable* MakeRoom(byte* cell, int rows)
+    {
+        var table = JsonTable.Of(cell);
+        return table->Skipped + table->Rows + rows <= table->Capacity ? table : Rebuild(cell, table->Count + rows);
+    }
+
+    /// <summary>Gives a table that has lost most of its children a smaller block. The positions of members may change.</summary>
+    public void Shrink(byte* cell)
+    {
+        var table = JsonTable.Of(cell);
+        if (table->Count >= table->Capacity / 4)
+        {
+            return;
+        }
+
+        try
+        {
+            Rebuild(cell, table->Count);
+        }
+        catch (OutOfMemoryException)
+        {
+            // Removing JSON values must succeed when memory is exhausted, so keep the table's larger block.
+        }
+    }
+
+    /// <summary>Frees the JSON value in a table cell, and marks the cell as vacant.</summary>
+    public void Free(byte* cell)
+    {
+        var unlimited = int.MaxValue;
+        FreeSome(cell, ref unlimited);
+    }
+
+    /// <summary>Frees part of a cell's JSON value, charging the budget one unit per table row. After a false result, the value may only be passed to this method again.</summary>
+    public bool FreeSome(byte* cell, ref int budget)
+    {
+        if (JsonTag.IsTable(cell))
+        {
+            for (var table = JsonTable.Of(cell); table->Rows > 0; table->Rows--, budget--)
+            {
+                if (budget <= 0 || !FreeSome(JsonTable.ValueCell(table, table->Rows - 1), ref budget))
+                {
+                    return false;
+                }
+
+                if (table->HasNames)
+                {
+                    Free(JsonTable.Row(table, table->Rows - 1));
+                }
+            }
+        }
+
+        if (*cell == JsonTag.Box || JsonTag.IsTable(cell))
+        {
+            FreeBlock(JsonTag.BlockOf(cell), JsonTag.SizeClassOf(cell));
+        }
+
+        *cell = JsonTag.Vacant;
+        return true;
+    }
+
+    /// <summary>Copies a JSON value from a cell of another document into an unused cell.</summary>
+    public void Copy(byte* cell, byte* source)
+    {
+        if (!JsonTag.IsTable(source))
+        {
+            Store(cell, new JsonValue(source));
+            return;
+        }
+
+        var original = JsonTable.Of(source);
+        var table = CreateTable(cell, *original with { Skipped = 0 });
+        JsonTable.Index(original).CopyTo(JsonTable.Index(table));
+        var end = JsonTable.Row(table, table->Rows);
+        var target = JsonTable.Row(table, 0);
+        try
+        {
+            for (var from = JsonTable.Row(original, 0); target < end; from += JsonTag.CellSize, target += JsonTag.CellSize)
+            {
+                Copy(target, from);
+            }
+        }
+        finally
+        {
+            if (target < end)
+            {
+                new Span<byte>(target, checked((int)(end - target))).Fill(JsonTag.Vacant);
+                Free(cell);
+            }
+        }
+    }
+
+    private JsonTable* Rebuild(byte* cell, int rows)
+    {
+        var old = JsonTable.Of(cell);
+        var oldClass = JsonTag.SizeClassOf(cell);
+        var table = CreateTable(cell, JsonTable.Empty(old->HasNames, rows + (rows / 2) + 1));
+        for (var position = 0; position < old->Rows; position++)
+        {
+            if (*JsonTable.Row(old, position) != JsonTag.Vacant)
+            {
+                JsonTable.Append(table, JsonTable.Row(old, position));
+            }
+        }
+
+        FreeBlock((byte*)old, oldClass);
+        return table;
+    }
+
+    private JsonTable* CreateTable(byte* cell, JsonTable head)
+    {
+        var table = (JsonTable*)Allocate(cell, head.HasNames ? JsonTag.ObjectTable : JsonTag.ArrayTable, head.Size);
+        *table = head;
+        JsonTable.Index(table).Clear();
+        return table;
+    }
+
+    /// <summary>Reserves room for a packed JSON value: in the unused cell itself if it fits, otherwise in a separate block (a box).</summary>
+    private byte* Reserve(byte* cell, int size) => size <= JsonTag.CellSize ? cell : Allocate(cell, JsonTag.Box, size);
+
+    private byte* Allocate(byte* cell, byte tag, long size)
+    {
+        var before = heap.UsedBytes;
+        var block = heap.Allocate(size, out var sizeClass);
+        root->Bytes += heap.UsedBytes - before;
+        JsonTag.Refer(cell, tag, block, sizeClass);
+        return block;
+    }
+
+    private void FreeBlock(byte* block, byte sizeClass)
+    {
+        var before = heap.UsedBytes;
+        heap.Free(block, sizeClass);
+        root->Bytes += heap.UsedBytes - before;
+    }
+}

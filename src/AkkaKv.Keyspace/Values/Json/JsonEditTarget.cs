@@ -1,0 +1,100 @@
+using System.Diagnostics;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>The location of a value in a document, with the enclosing data that must be adjusted when its size changes.</summary>
+internal unsafe ref struct JsonEditTarget
+{
+    /// <summary>The last table cell on the path to the target JSON value; null in a document that is packed as a whole.</summary>
+    public byte* Cell;
+
+    /// <summary>The value of <see cref="Cell"/>, or the packed document. It is <see cref="Value"/> or a packed container around it.</summary>
+    public byte* Outer;
+
+    /// <summary>The address of the JSON value that the edit targets.</summary>
+    public byte* Value;
+
+    /// <summary>The positions that lead from <see cref="Outer"/> to <see cref="Value"/>.</summary>
+    public ReadOnlySpan<int> Steps;
+
+    /// <summary>Resolves a location, which must exist, to its value in a JSON document.</summary>
+    public static JsonEditTarget Find(EntryBlock entry, ReadOnlySpan<int> location)
+    {
+        var cell = entry.ValueAddress;
+        for (; !location.IsEmpty && JsonTag.IsTable(cell); location = location[1..])
+        {
+            ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)location[0], (uint)JsonTable.Of(cell)->Rows, nameof(location));
+            cell = JsonTable.ValueCell(JsonTable.Of(cell), location[0]);
+        }
+
+        var outer = JsonTag.Unbox(cell);
+        var value = outer;
+        foreach (var position in location)
+        {
+            value = ValueAt(value, position);
+        }
+
+        if (*value == JsonTag.Vacant)
+        {
+            throw NoSuchChild();
+        }
+
+        return new JsonEditTarget { Cell = entry.IsStructured ? cell : null, Outer = outer, Value = value, Steps = location };
+    }
+
+    /// <summary>Where a child of a packed container begins, with its name; the container's end for the position after the last.</summary>
+    public static byte* StartOf(byte* container, int position)
+    {
+        if (*container is not (JsonTag.Array or JsonTag.Object) || position < 0)
+        {
+            throw NoSuchChild();
+        }
+
+        var end = container + JsonTag.SizeOf(container);
+        var child = container + JsonTag.NarrowHeadSize;
+        for (var left = *container == JsonTag.Object ? 2 * position : position; left > 0; left--)
+        {
+            child += child < end ? JsonTag.SizeOf(child) : throw NoSuchChild();
+        }
+
+        return child;
+    }
+
+    /// <summary>
+    /// Adds to the length of each packed container around the value, and returns the value. The bytes in front of the value must be in place.
+    /// </summary>
+    /// <param name="outer">The current address of the enclosing packed value, <see cref="Outer"/>.</param>
+    /// <param name="growth">Bytes that the value has gained.</param>
+    public readonly byte* AdjustContainers(byte* outer, int growth)
+    {
+        var container = outer;
+        foreach (var position in Steps)
+        {
+            Grow(container, growth);
+            container = ValueAt(container, position);
+        }
+
+        return container;
+    }
+
+    /// <summary>Increases the stored length of one packed JSON array or object.</summary>
+    public static void Grow(byte* container, int growth)
+    {
+        Debug.Assert(*container is JsonTag.Array or JsonTag.Object);
+        JsonTag.Write(container, *container, checked((ushort)(JsonTag.Read<ushort>(container) + growth)));
+    }
+
+    private static byte* ValueAt(byte* container, int position)
+    {
+        var child = StartOf(container, position);
+        if (child == container + JsonTag.SizeOf(container))
+        {
+            throw NoSuchChild();
+        }
+
+        return *container == JsonTag.Object ? child + JsonTag.SizeOf(child) : child;
+    }
+
+    // Checked in every build, because a stale location would write to memory of other keys.
+    private static ArgumentOutOfRangeException NoSuchChild() => new("location", "The document has no value at this location.");
+}

@@ -1,0 +1,198 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+
+namespace AkkaKv.Keyspace.Values.Streams;
+
+/// <summary>
+/// The state of a consumer group, as the value of an element whose key is the group's name. The element does not move while the group is there.
+/// </summary>
+[StructLayout(LayoutKind.Sequential)]
+internal unsafe struct ConsumerGroupState
+{
+    /// <summary>The last entry that was delivered to the group.</summary>
+    public StreamId LastId;
+
+    /// <summary>How many entries the group has read, or <see cref="StreamGroup.UnknownRead"/>.</summary>
+    public long EntriesRead;
+
+    /// <summary>Deliveries not yet acknowledged, by id: a <see cref="PendingEntryState"/> each.</summary>
+    public IdTreeRoot Pending;
+
+    /// <summary>The pending entries that no consumer has (XNACK), by <see cref="PendingEntryState.TimeKey"/>: in the order of their release.</summary>
+    public IdTreeRoot Nacked;
+
+    /// <summary>The pending entries that have a consumer, by <see cref="PendingEntryState.TimeKey"/>. Maintained only if <see cref="IsOrderedByTime"/>.</summary>
+    public IdTreeRoot ByTime;
+
+    /// <summary>The <see cref="PendingEntryState.Serial"/> for the group's next delivery or release.</summary>
+    public ulong NextSerial;
+
+    /// <summary>The consumers by name: a <see cref="ConsumerState"/> each.</summary>
+    public TableRoot Consumers;
+
+    /// <summary>Bytes of the heap that the group takes beside its element.</summary>
+    public long Bytes;
+
+    /// <summary>Whether <see cref="ByTime"/> is kept: from the first XREADGROUP CLAIM on, so that other groups do not pay for it.</summary>
+    public bool IsOrderedByTime;
+
+    public static ConsumerGroupState* Of(EntryBlock element) => (ConsumerGroupState*)element.ValueAddress;
+
+    /// <summary>Adds a new consumer group to a stream's table of groups.</summary>
+    public static EntryBlock Create(TableRoot* groups, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
+    {
+        var state = default(ConsumerGroupState);
+        var table = new ElementTable(groups, heap, hasher);
+        table.Set(name, new ReadOnlySpan<byte>(&state, sizeof(ConsumerGroupState)));
+        return table.Find(name);
+    }
+
+    /// <summary>Frees the group's pending entries until <paramref name="budget"/> is used up; true when none is left.</summary>
+    public static bool FreePending(ConsumerGroupState* group, NativeHeap heap, ref int budget)
+    {
+        var pending = new IdTree(&group->Pending, heap);
+        while (pending.Count > 0)
+        {
+            if (budget-- <= 0)
+            {
+                return false;
+            }
+
+            var last = pending.Last;
+            PendingEntryState.Free((PendingEntryState*)last.Value, heap);
+            pending.Remove(last.Id);
+        }
+
+        for (var consumers = new TableEnumerator(&group->Consumers); consumers.MoveNext();)
+        {
+            if (!FreeIndex(&ConsumerState.Of(consumers.Current)->Pending, heap, ref budget))
+            {
+                return false;
+            }
+        }
+
+        return FreeIndex(&group->Nacked, heap, ref budget) && FreeIndex(&group->ByTime, heap, ref budget);
+    }
+
+    /// <summary>Frees a group, in which nothing is pending any more, with its consumers.</summary>
+    public static void Free(EntryBlock element, NativeHeap heap)
+    {
+        var unlimited = int.MaxValue;
+        ElementTable.FreeSome(&Of(element)->Consumers, heap, ref unlimited);
+        element.FreeBlocks(heap);
+    }
+
+    /// <summary>Copies a consumer group into a stream's table of groups.</summary>
+    public static void Copy(EntryBlock source, TableRoot* groups, NativeHeap heap, KeyHasher hasher)
+    {
+        var from = Of(source);
+        var to = Of(Create(groups, heap, hasher, source.Key));
+        to->LastId = from->LastId;
+        to->EntriesRead = from->EntriesRead;
+        to->NextSerial = from->NextSerial;
+        var before = heap.UsedBytes;
+        var pending = new IdTree(&to->Pending, heap);
+        for (var consumers = new TableEnumerator(&from->Consumers); consumers.MoveNext();)
+        {
+            var consumer = ConsumerState.Create(&to->Consumers, heap, hasher, consumers.Current.Key);
+            var original = ConsumerState.Of(consumers.Current);
+            ConsumerState.Of(consumer)->SeenAtMs = original->SeenAtMs;
+            ConsumerState.Of(consumer)->ActiveAtMs = original->ActiveAtMs;
+            var own = new IdTree(&ConsumerState.Of(consumer)->Pending, heap);
+            for (var position = new IdTree(&original->Pending, null).First; position.Exists; position = position.Next)
+            {
+                var copy = PendingEntryState.Create(heap);
+                *copy = *(PendingEntryState*)position.Value;
+                copy->Consumer = consumer.Address;
+                own.Insert(position.Id, (byte*)copy);
+                pending.Insert(position.Id, (byte*)copy);
+            }
+        }
+
+        for (var position = new IdTree(&from->Nacked, null).First; position.Exists; position = position.Next)
+        {
+            var copy = PendingEntryState.Create(heap);
+            *copy = *(PendingEntryState*)position.Value;
+            new IdTree(&to->Nacked, heap).Insert(position.Id, (byte*)copy);
+            pending.Insert(copy->Id, (byte*)copy);
+        }
+
+        to->Bytes = heap.UsedBytes - before;
+    }
+
+    private static bool FreeIndex(IdTreeRoot* root, NativeHeap heap, ref int budget)
+    {
+        var index = new IdTree(root, heap);
+        while (index.Count > 0)
+        {
+            if (budget-- <= 0)
+            {
+                return false;
+            }
+
+            index.Remove(index.Last.Id);
+        }
+
+        return true;
+    }
+}
+
+/// <summary>
+/// The state of a consumer, as the value of an element whose key is the consumer's name. The element does not move while the consumer is there.
+/// </summary>
+[StructLayout(LayoutKind.Sequential)]
+internal unsafe struct ConsumerState
+{
+    /// <summary>When the consumer was last seen, Unix milliseconds.</summary>
+    public long SeenAtMs;
+
+    /// <summary>When the consumer last received an entry to acknowledge, Unix milliseconds, or <see cref="StreamConsumer.NeverActive"/>.</summary>
+    public long ActiveAtMs;
+
+    /// <summary>The consumer's pending entries, which share their <see cref="PendingEntryState"/>s with the group.</summary>
+    public IdTreeRoot Pending;
+
+    public static ConsumerState* Of(EntryBlock element) => (ConsumerState*)element.ValueAddress;
+
+    /// <summary>Adds a new consumer to a group's table of consumers.</summary>
+    public static EntryBlock Create(TableRoot* consumers, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
+    {
+        var state = default(ConsumerState);
+        var table = new ElementTable(consumers, heap, hasher);
+        table.Set(name, new ReadOnlySpan<byte>(&state, sizeof(ConsumerState)));
+        return table.Find(name);
+    }
+}
+
+/// <summary>A delivery that was not acknowledged, in a block of its own, to which the group and the consumer point.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal unsafe struct PendingEntryState
+{
+    /// <summary>The id of the pending stream entry.</summary>
+    public StreamId Id;
+
+    /// <summary>Orders the deliveries and releases of a group within a millisecond.</summary>
+    public ulong Serial;
+
+    /// <summary>When the pending entry was last delivered, Unix milliseconds.</summary>
+    public long DeliveredAtMs;
+
+    /// <summary>How often the pending entry was delivered.</summary>
+    public long Deliveries;
+
+    /// <summary>The block of the consumer that received the pending entry; null if XNACK has released the entry.</summary>
+    public byte* Consumer;
+
+    /// <summary>The delivery's key in the group's time-ordered trees.</summary>
+    public readonly StreamId TimeKey => new((ulong)Math.Max(DeliveredAtMs, 0), Serial);
+
+    public static PendingEntryState* Create(NativeHeap heap)
+    {
+        var state = (PendingEntryState*)heap.Allocate(sizeof(PendingEntryState), out _);
+        *state = default;
+        return state;
+    }
+
+    public static void Free(PendingEntryState* state, NativeHeap heap) => heap.Free((byte*)state, SizeClasses.ClassOf(sizeof(PendingEntryState)));
+}

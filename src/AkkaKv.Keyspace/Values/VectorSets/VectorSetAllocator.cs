@@ -1,0 +1,141 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Values.SortedSets;
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Keyspace.Values.VectorSets;
+
+/// <summary>
+/// Takes and frees the blocks of a vector set. The caller keeps <see cref="VectorSetRoot.Bytes"/>. The struct is a stateless handle to a root.
+/// </summary>
+internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHeap heap)
+{
+    public GraphEditor Graph => new(&root->Graph, heap);
+
+    private CountedTree Names => new(&root->Names, heap);
+
+    /// <summary>Gives a node that is not yet part of the graph a name that the set does not have. If memory runs out, the node is freed.</summary>
+    public void AddName(GraphNode* node, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes)
+    {
+        try
+        {
+            AddElement(node, name, attributes, isLast: false);
+        }
+        catch (OutOfMemoryException)
+        {
+            Graph.Free(node);
+            throw;
+        }
+    }
+
+    /// <summary>Replaces the attributes of an element; empty ones remove them.</summary>
+    public void SetAttributes(VectorSetElementData* parts, ReadOnlySpan<byte> attributes)
+    {
+        var old = *parts;
+        byte sizeClass = 0;
+        var start = attributes.IsEmpty ? null : heap.Allocate(attributes.Length, out sizeClass);
+        attributes.CopyTo(new Span<byte>(start, attributes.Length));
+        *parts = new VectorSetElementData { Node = old.Node, AttributesStart = start, AttributesLength = attributes.Length, AttributesSizeClass = sizeClass };
+        root->AttributeCount += (start != null ? 1 : 0) - (old.AttributesStart != null ? 1 : 0);
+        if (old.AttributesStart != null)
+        {
+            heap.Free(old.AttributesStart, old.AttributesSizeClass);
+        }
+    }
+
+    public void Remove(GraphNode* node)
+    {
+        var element = new EntryBlock(node->Owner);
+        Names.Remove(0, element);
+        FreeElement(element);
+        Graph.Remove(node);
+    }
+
+    /// <summary>Gives a root, which is a bytewise copy of <paramref name="source"/>, blocks of its own. If memory runs out, it has none.</summary>
+    public void CopyFrom(VectorSetRoot* source)
+    {
+        root->Names = default;
+        root->AttributeCount = 0;
+        root->Identity = 0;
+        try
+        {
+            Graph.CopyFrom(&source->Graph);
+            for (var cursor = new CountedTree(&source->Names, heap).At(0); cursor.Exists; cursor.MoveNext())
+            {
+                var parts = VectorSetElementData.Of(cursor.Element);
+                AddElement(root->Graph.Nodes[parts->Node->Id], cursor.Element.Key, parts->Attributes, isLast: true);
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            // Out of memory during the copy: some nodes still name the source set's elements as their owners.
+            for (var id = 0; id < root->Graph.Count; id++)
+            {
+                if (root->Graph.Nodes[id]->Owner == source->Graph.Nodes[id]->Owner)
+                {
+                    root->Graph.Nodes[id]->Owner = null;
+                }
+            }
+
+            Free();
+            throw;
+        }
+    }
+
+    /// <summary>Frees all but the root, about as many elements as the budget says; true when nothing is left.</summary>
+    public bool FreeSome(ref int budget)
+    {
+        if (!Names.FreeSome(ref budget, ownsElements: false))
+        {
+            return false;
+        }
+
+        for (var id = root->Graph.Count - 1; id >= Math.Max(0, root->Graph.Count - Math.Max(budget, 0)); id--)
+        {
+            if (root->Graph.Nodes[id]->Owner != null)
+            {
+                FreeElement(new EntryBlock(root->Graph.Nodes[id]->Owner));
+            }
+        }
+
+        return Graph.FreeSome(ref budget);
+    }
+
+    public void Free()
+    {
+        for (var budget = int.MaxValue; !FreeSome(ref budget);)
+        {
+            budget = int.MaxValue;
+        }
+    }
+
+    private void AddElement(GraphNode* node, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, bool isLast)
+    {
+        var element = EntryBlock.Create(heap, name, sizeof(VectorSetElementData), sizeof(VectorSetElementData), expirySpace: false);
+        *VectorSetElementData.Of(element) = new VectorSetElementData { Node = node };
+        try
+        {
+            SetAttributes(VectorSetElementData.Of(element), attributes);
+            if (isLast)
+            {
+                Names.Append(0, element);
+            }
+            else
+            {
+                Names.Insert(0, element);
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            FreeElement(element);
+            throw;
+        }
+
+        node->Owner = element.Address;
+    }
+
+    private void FreeElement(EntryBlock element)
+    {
+        SetAttributes(VectorSetElementData.Of(element), default);
+        element.FreeBlocks(heap);
+    }
+}

@@ -1,0 +1,204 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Keyspace.Vectors;
+
+/// <summary>Filters the nodes that a <see cref="IncrementalGraphSearch"/> may return, and gives them labels that are more stable than their ids.</summary>
+internal unsafe interface INodeLabels
+{
+    /// <summary>The node's label, or a negative number if it is not wanted. A node may be asked about twice if the graph changes during the walk.</summary>
+    int LabelOf(GraphRoot* graph, GraphNode* node, float distance);
+}
+
+/// <summary>
+/// The search of <see cref="GraphSearch"/> in parts, between which the graph may change or move. It keeps ids and no addresses. A removal gives an id to
+/// another node, which may make the walk pass over that node or visit it twice.
+/// </summary>
+internal sealed unsafe class IncrementalGraphSearch
+{
+    // Bytes of vectors that are compared in about 100 microseconds, and the fixed cost of a comparison in bytes.
+    private const int BytesPerStep = 400_000;
+    private const int BytesPerVisit = 400;
+
+    private readonly CandidateHeap _open = new();
+
+    // The nearest nodes found so far, stored as bitwise complements so that the farthest is on top of the min-heap.
+    private readonly CandidateHeap _found = new();
+    private readonly IdSet _visited = new();
+    private int _layer;
+    private int _ef;
+    private long _radius;
+    private long _effort;
+
+    // The state of the descent to the target layer: the current position and the nearest node so far.
+    private bool _isDescending;
+    private int _upperLayer;
+    private long _nearest;
+
+    /// <summary>How many nodes the walk has compared with the query.</summary>
+    public long Comparisons { get; private set; }
+
+    public int FoundCount => _found.Count;
+
+    /// <summary>How many comparisons make one step of background work.</summary>
+    public static int ComparisonsPerStep(VectorFormat format) => Math.Max(1, BytesPerStep / (format.Bytes + BytesPerVisit));
+
+    /// <summary>Gets a search result as a <see cref="GraphCandidate"/> with the node's label instead of its id. The order is arbitrary, but near nodes tend to come first.</summary>
+    public long FoundAt(int index) => ~_found.Items[^(index + 1)];
+
+    /// <summary>Starts a search for the <paramref name="ef"/> nearest nodes of a layer.</summary>
+    /// <param name="start">The node where the search starts: the graph's entry point, or a node near the query. It must be in the layer; null in an empty graph.</param>
+    /// <param name="layer">The graph layer to search. Only in layer 0 may the graph change during the search.</param>
+    /// <param name="ef">How many nearest nodes the search keeps.</param>
+    /// <param name="radius">The range query's radius. Nodes within this distance are all followed and labelled, and do not count among the nearest nodes kept.</param>
+    /// <param name="effort">The most nodes whose links are followed.</param>
+    public void Begin(GraphNode* start, int layer, int ef, float radius = float.NegativeInfinity, long effort = long.MaxValue)
+    {
+        (_layer, _ef, _radius, _effort) = (layer, ef, GraphCandidate.Of(radius, int.MaxValue), effort);
+        (_isDescending, _upperLayer, _nearest) = (true, GraphRoot.LevelMax,
+            GraphCandidate.Of(float.PositiveInfinity, start == null ? int.MaxValue : start->Id));
+        Clear();
+    }
+
+    /// <summary>Discards the results of the graph search.</summary>
+    public void Clear()
+    {
+        Comparisons = _open.Count = _found.Count = 0;
+        _visited.Clear();
+    }
+
+    /// <summary>Continues the graph search, charging its comparisons to the budget. Returns true when the search has ended.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public bool Advance<TLabels>(GraphRoot* graph, GraphNode* query, TLabels labels, ref int budget)
+        where TLabels : INodeLabels
+    {
+        if (graph->Entry == null)
+        {
+            return true;
+        }
+
+        var fresh = stackalloc int[GraphRoot.LinksMax + 1];
+        var freshCount = 0;
+        if (_isDescending)
+        {
+            if (!Descend(graph, query, ref budget))
+            {
+                return false;
+            }
+
+            _isDescending = false;
+            _visited.Add(fresh[freshCount++] = GraphCandidate.IdOf(_nearest));
+        }
+
+        var (open, visited, vectorBytes) = (_open, _visited, graph->Format.Bytes);
+        var nodes = graph->Nodes;
+        while (true)
+        {
+            for (var index = 0; index < freshCount; index++)
+            {
+                NodePrefetch.Start(nodes[fresh[index]], vectorBytes);
+            }
+
+            for (var index = 0; index < freshCount; index++)
+            {
+                var node = nodes[fresh[index]];
+                if (index + 1 < freshCount)
+                {
+                    NodePrefetch.Rest(nodes[fresh[index + 1]], vectorBytes);
+                }
+
+                var distance = graph->Distance(query, node);
+                var candidate = GraphCandidate.Of(distance, fresh[index]);
+                if (!IsNearEnough(candidate))
+                {
+                    continue;
+                }
+
+                NodePrefetch.Links(node);
+                open.Push(candidate);
+                if (labels.LabelOf(graph, node, distance) is >= 0 and var label && candidate > _radius)
+                {
+                    Keep(GraphCandidate.Of(distance, label));
+                }
+            }
+
+            Comparisons += freshCount;
+            budget -= freshCount;
+            if (open.Count == 0 || _effort <= 0 || !IsNearEnough(open.Least))
+            {
+                return true;
+            }
+
+            if (budget <= 0)
+            {
+                return false;
+            }
+
+            freshCount = 0;
+            budget--;
+            _effort--;
+            var next = GraphCandidate.IdOf(open.Pop());
+            if (next >= graph->Count)
+            {
+                continue;
+            }
+
+            // Collect the unvisited neighbours without a branch, because whether a neighbour was visited is unpredictable.
+            foreach (var id in nodes[next]->Links(_layer).Ids)
+            {
+                fresh[freshCount] = id;
+                freshCount += visited.Add(id) ? 1 : 0;
+            }
+        }
+    }
+
+    /// <summary>Descends greedily through the graph's upper layers. Returns true on reaching the layer to be searched.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private bool Descend(GraphRoot* graph, GraphNode* query, ref int budget)
+    {
+        var node = GraphCandidate.IdOf(_nearest) < graph->Count ? graph->Nodes[GraphCandidate.IdOf(_nearest)] : graph->Entry;
+        _nearest = GraphCandidate.Of(graph->Distance(query, node), node->Id);
+        for (_upperLayer = Math.Min(_upperLayer, node->Level); _upperLayer > _layer;)
+        {
+            var ids = node->Links(_upperLayer).Ids;
+            foreach (var id in ids)
+            {
+                NodePrefetch.Start(graph->Nodes[id], graph->Format.Bytes);
+            }
+
+            foreach (var id in ids)
+            {
+                _nearest = Math.Min(_nearest, GraphCandidate.Of(graph->Distance(query, graph->Nodes[id]), id));
+            }
+
+            if (GraphCandidate.IdOf(_nearest) == node->Id)
+            {
+                _upperLayer--;
+            }
+
+            node = graph->Nodes[GraphCandidate.IdOf(_nearest)];
+            if ((budget -= ids.Length) <= 0)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    // A candidate must be strictly nearer than the farthest result. Following equally distant nodes would lead through all copies of a vector.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool IsNearEnough(long candidate) => _found.Count < _ef || candidate >> 32 < ~_found.Least >> 32;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Keep(long candidate)
+    {
+        if (_found.Count < _ef)
+        {
+            _found.Push(~candidate);
+        }
+        else
+        {
+            _found.ReplaceLeast(~candidate);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+
+namespace AkkaKv.Network;
+
+/// <summary>Compares host names and addresses.</summary>
+public static class HostComparison
+{
+    private static readonly TimeSpan TryAgainAfter = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Whether two names or addresses lead to the same host: they have an address in common.</summary>
+    /// <param name="a">The first host name or address.</param>
+    /// <param name="b">The second host name or address.</param>
+    /// <param name="patience">
+    /// How long to retry a name that does not resolve, after which the result is false. Name servers fail briefly, especially while containers start.
+    /// </param>
+    public static Task<bool> AreSameHost(string a, string b, TimeSpan patience) =>
+        AreSameHost(a, b, patience, SystemResolver.AskAsync);
+
+    /// <inheritdoc cref="AreSameHost(string, string, TimeSpan)"/>
+    internal static async Task<bool> AreSameHost(string a, string b, TimeSpan patience, Func<string, Task<IPAddress[]>> resolve)
+    {
+        var started = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                var addresses = await resolve(a).ConfigureAwait(false);
+                return addresses.Intersect(await resolve(b).ConfigureAwait(false)).Any();
+            }
+            catch (ArgumentException)
+            {
+                // No name server can ever resolve this host, for example a name that is too long, or 0.0.0.0.
+                return false;
+            }
+            catch (SocketException)
+            {
+                if (Stopwatch.GetElapsedTime(started) >= patience)
+                {
+                    return false;
+                }
+
+                await Task.Delay(TryAgainAfter).ConfigureAwait(false);
+            }
+        }
+    }
+}

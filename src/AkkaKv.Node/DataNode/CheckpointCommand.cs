@@ -1,0 +1,165 @@
+using AkkaKv.Commands;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>
+/// Implements CHECKPOINT. A backup marks all masters and commits once all have answered. If no hold expired, no write after a mark was acknowledged before the
+/// last mark, so the marks form one consistent instant. Used on the keyspace's turn.
+/// </summary>
+/// <remarks>A hold delays replies in the <see cref="CommitGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.</remarks>
+internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine engine, ReplicationController replication, CommitGate gate) : ICheckpoints
+{
+    /// <summary>How late a long timer can fire. Within this margin, the end of a checkpoint hold is timed in steps of one millisecond.</summary>
+    private const long TimerSlackMs = 4;
+
+    private readonly Dictionary<long, OpenCheckpointMark> _marks = [];
+
+    private string? Refusal => replication.IsReplica ? "READONLY This node is a replica; checkpoints are taken at its master"
+        : !replication.MayServe ? "TRYAGAIN This master may not serve at present"
+        : engine.Cluster is { IsKnown: false } ? "CLUSTERDOWN This node has not heard yet which shard has which slots"
+        : null;
+
+    /// <inheritdoc/>
+    public void Mark(ClientSession session, int holdMs)
+    {
+        Forget(session);
+        var reply = session.Reply;
+        if (Refusal is { } refusal)
+        {
+            reply.Error(refusal);
+            return;
+        }
+
+        var marked = (engine.Propagation.Changes, replication.Offset);
+        var hold = holdMs == 0 ? 0 : gate.Checkpoints.Begin(() => (engine.Propagation.Changes, replication.Offset) != marked);
+        var mark = _marks[session.Id] = new OpenCheckpointMark(hold, context.MonotonicMs + holdMs, replication.HistoryId, ListServedSlots());
+        EndWhenDue(mark);
+        if (session.Host is ClientConnection { NextReply: ReplyWaitCondition.ByBatch } connection)
+        {
+            connection.NextReply = ReplyWaitCondition.None;
+        }
+
+        reply.Array(6);
+        reply.Bulk(mark.HistoryId);
+        reply.Integer(replication.Offset);
+        reply.Bulk(mark.Slots);
+        reply.Integer(engine.Server.UnixTimeMicroseconds / 1000);
+        reply.Bulk(context.ShardName);
+        reply.Bulk(ClusterIds.IsId(replication.ClusterId) ? replication.ClusterId : "");
+    }
+
+    /// <inheritdoc/>
+    public void Commit(ClientSession session)
+    {
+        if (!_marks.Remove(session.Id, out var mark))
+        {
+            session.Reply.Error(Refusal ?? "ERR CHECKPOINT COMMIT without MARK");
+            return;
+        }
+
+        var hasLasted = EndHold(mark);
+        replication.WakeObservers();
+        if ((Refusal ?? (mark.HistoryId == replication.HistoryId ? null : "TRYAGAIN The replication id has changed since the mark")) is { } refusal)
+        {
+            session.Reply.Error(refusal);
+            return;
+        }
+
+        // A slot that moved away since the checkpoint mark may have been written on a shard whose replies were not held.
+        session.Reply.Integer(hasLasted && mark.Slots == ListServedSlots() ? 1 : 0);
+        (session.Host as ClientConnection)?.NextReply = ReplyWaitCondition.AsWrite;
+    }
+
+    /// <inheritdoc/>
+    public void Forget(ClientSession session)
+    {
+        if (_marks.Remove(session.Id, out var mark))
+        {
+            EndHold(mark);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void ListNodes(ClientSession session)
+    {
+        var view = engine.Cluster is { IsKnown: true } cluster ? cluster.View : ClusterView.Unknown;
+        var shards = view.Shards.Where(shard => !shard.Master.IsDown || view.HasOrAwaitsSlots(shard.Name)).ToList();
+        var reply = session.Reply;
+        reply.Array(5);
+        reply.Integer(session.IsRouted ? 1 : 0);
+        reply.Bulk(context.ShardName);
+        reply.Integer(view.Map?.Version ?? 0);
+        reply.Array(shards.Count);
+        foreach (var shard in shards)
+        {
+            reply.Array(4);
+            reply.Bulk(shard.Name);
+            reply.Bulk(shard.Master.ToString());
+            reply.Integer(shard.Epoch);
+            reply.Bulk(string.Join(',', view.Map!.RangesOf(shard.Name)));
+        }
+
+        var standing = replication.Quorum.MemberState;
+        var nodes = view.Shards.SelectMany(shard => shard.Nodes).Select(node => node.ToString()).Union(standing.Members)
+            .Union(session.IsRouted ? [standing.Name] : []).ToList();
+        reply.Array(nodes.Count);
+        foreach (var node in nodes)
+        {
+            reply.Bulk(node);
+        }
+    }
+
+    /// <summary>Lists the slots that this master serves. A slot that is changing its owner is left out: another master may be serving it.</summary>
+    private string ListServedSlots()
+    {
+        if (engine.Cluster is not { View.Map: { } map } cluster)
+        {
+            return new SlotRange(0, KeySlot.Count - 1).ToString();
+        }
+
+        var owned = map.RangesOf(cluster.ShardName);
+        if (!cluster.HoldsAny && !cluster.MayAwaitAny)
+        {
+            return string.Join(',', SlotRange.Join(owned));
+        }
+
+        var nowMs = engine.Server.TimestampNanoseconds / 1_000_000;
+        var unsettled = owned.SelectMany(range => Enumerable.Range(range.First, range.Count))
+            .Where(slot => cluster.Holds(slot) || cluster.IsAwaited(slot, nowMs));
+        var excluded = SlotRange.Join(unsettled.Select(slot => new SlotRange(slot, slot)));
+        return string.Join(',', SlotRange.Join(owned.SelectMany(range => range.Without(excluded))));
+    }
+
+    private void EndWhenDue(OpenCheckpointMark mark)
+    {
+        if (!gate.Checkpoints.LastsUpTo(mark.Hold))
+        {
+            return;
+        }
+
+        var remainingMs = mark.UntilMs - context.MonotonicMs;
+        if (remainingMs > 0)
+        {
+            context.Later(Math.Max(1, remainingMs - TimerSlackMs), () => EndWhenDue(mark));
+        }
+        else
+        {
+            EndHold(mark);
+        }
+    }
+
+    private bool EndHold(OpenCheckpointMark mark)
+    {
+        var hasLasted = gate.Checkpoints.End(mark.Hold);
+        gate.ReleaseReady();
+        return hasLasted;
+    }
+
+    private sealed record OpenCheckpointMark(long Hold, long UntilMs, string HistoryId, string Slots);
+}

@@ -1,0 +1,95 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>
+/// Applies the role that the sentinels give this node (<see cref="RolePolicy"/> decides), and refuses clients until the node has both its data and its role.
+/// </summary>
+internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationController replication, StartupLoad startup, ServerControl server)
+{
+    private readonly long _createdAtMs = context.Machine.Clock.UnixMs();
+    private readonly RolePolicy _agreement = new(
+        context.ShardName,
+        startsAsMaster: context.Settings.Cluster.Enabled && context.Settings.Replication.ReplicaOf is null
+            && context.Settings.Replication.RoleWait > TimeSpan.Zero,
+        context.MonotonicMs + (long)context.Settings.Replication.RoleWait.TotalMilliseconds);
+
+    /// <inheritdoc cref="RolePolicy.Promoted"/>
+    public void Promoted(string host, int port) => _agreement.Promoted(host, port);
+
+    /// <summary>Clients are answered LOADING while the data are loaded, after that has failed, and while the master is not known.</summary>
+    public void ShowLoading() => server.Loading = startup.Facts ?? (_agreement.IsPending || startup.HasFailed ? new LoadingFacts(_createdAtMs, 0, 0) : null);
+
+    /// <summary>Called when the startup load has ended.</summary>
+    public void OnLoaded()
+    {
+        if (!_agreement.IsPending)
+        {
+            replication.ConfirmMaster();
+        }
+
+        ShowLoading();
+    }
+
+    /// <summary>Checks the timeout for a sentinel's confirmation; called several times a second.</summary>
+    public void Cron()
+    {
+        if (_agreement.GiveUpWaiting(context.MonotonicMs))
+        {
+            context.Log.Warning("No sentinel has named a master in time: this node serves as master, as configured");
+            replication.ConfirmMaster();
+        }
+
+        ShowLoading();
+    }
+
+    /// <summary>Handles a sentinel's notice that names the master.</summary>
+    public void OnMasterHeard(MasterNotice heard)
+    {
+        // Ignore the master notice while loading; the sentinels repeat it.
+        if (heard.IsSelf && replication.IsReplica && startup.Facts is not null)
+        {
+            return;
+        }
+
+        var change = heard.Change;
+        var verdict = _agreement.OnMasterNotice(change, heard.IsSelf, replication.IsReplica);
+        if (verdict != RoleDecision.Stay)
+        {
+            ShowLoading();
+        }
+
+        switch (verdict)
+        {
+            case RoleDecision.ServeAsMaster:
+                replication.ConfirmMaster();
+                context.Log.Info("The sentinels confirm this node as the master, epoch {0}", change.ConfigEpoch);
+                break;
+            case RoleDecision.TakeRole:
+                context.Log.Info(
+                    "The sentinels name this node as the master, epoch {0}: it was promoted after its configuration was written", change.ConfigEpoch);
+                replication.ReplicaOf(null, 0);
+                break;
+            case RoleDecision.Follow:
+                context.Log.Info(
+                    "The sentinels name {0} as the master, epoch {1}: this node follows it", new HostPort(change.Host, change.Port), change.ConfigEpoch);
+                replication.ReplicaOf(change.Host, change.Port);
+                break;
+        }
+    }
+
+    /// <summary>Applies the quorum members that the sentinels have chosen. Only that shard's master acts on the message.</summary>
+    public void OnQuorumNodes(QuorumNodesUpdate told)
+    {
+        if (!replication.IsReplica && told.ShardName == context.ShardName && replication.Quorum.DeclareBySentinel(told.Nodes) is { } problem)
+        {
+            context.Log.Warning("Cannot change the quorum members to {0} as the sentinels request: {1}", told.Nodes, problem);
+        }
+    }
+}

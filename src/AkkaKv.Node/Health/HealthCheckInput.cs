@@ -1,0 +1,24 @@
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>The input of a <see cref="Diagnosis"/>.</summary>
+/// <param name="Name">The name of the process that answers the status request.</param>
+/// <param name="NowUnixMs">The current time of the process that answers the status request, in Unix milliseconds.</param>
+/// <param name="Own">The report of the process that answers the status request.</param>
+/// <param name="Views">The views of the sentinels that answered.</param>
+internal sealed record HealthCheckInput(string Name, long NowUnixMs, NodeReport Own, IReadOnlyList<SentinelOutlook> Views)
+{
+    /// <summary>Whether the process belongs to a cluster whose masters need sentinels.</summary>
+    public bool ExpectsSentinels { get; init; }
+
+    /// <summary>Whether the process waits for <c>redis-cli --cluster create</c>.</summary>
+    public bool AwaitsCluster { get; init; }
+
+    /// <summary>The shard of the process's data node; null if it has none.</summary>
+    public string? ShardName { get; init; }
+
+    /// <summary>The address of the process's data node.</summary>
+    public HostPort Address { get; init; }
+}

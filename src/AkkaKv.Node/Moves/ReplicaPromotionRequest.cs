@@ -1,0 +1,33 @@
+using AkkaKv.Network;
+using AkkaKv.Node.Outbound;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Moves;
+
+/// <summary>A replica's request for a handover: it sends its master <c>FAILOVER TO</c> itself, on a separate connection.</summary>
+internal static class ReplicaPromotionRequest
+{
+    /// <summary>How long the master waits for this node to catch up before it resumes serving.</summary>
+    private const int HandoverMaxMs = 10_000;
+
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);
+
+    /// <summary>Asks the master to hand its role to this replica. Success shows as a role change; a refusal is logged.</summary>
+    public static void Send(SlotMoveServices host, ShardNode master, ShardNode self)
+    {
+        var request = RespRequest.Of(
+            new ConnectRequest(master.Host, master.Port, host.Tls()), AnswerMax,
+            [.. host.Login(), ["FAILOVER", "TO", self.Host, $"{self.Port}", "TIMEOUT", $"{HandoverMaxMs}"]]);
+        RespCall.Start(host.Machine.Network, host.Machine.Workers, request with { Traffic = host.Traffic }, outcome =>
+        {
+            if (outcome.Error is { } error)
+            {
+                host.Log.Warning("Cannot ask the master for a handover: {0}", error.Message);
+            }
+            else if (outcome.Answer is { IsError: true } refusal)
+            {
+                host.Log.Warning("The master refuses to hand over to this node: {0}", refusal.Text);
+            }
+        });
+    }
+}

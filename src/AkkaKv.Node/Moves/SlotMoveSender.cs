@@ -1,0 +1,294 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Search;
+using AkkaKv.Network;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Moves;
+
+/// <summary>
+/// Sends a slot move's data to the target over one connection: the definitions that all shards share, a snapshot of the keys, then every later write. Used on
+/// the keyspace's turn.
+/// </summary>
+internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveLink link)
+{
+    /// <summary>The most unanswered commands at the target: during the copy, and for the target to count as caught up.</summary>
+    private const long UnansweredMax = 100_000;
+    private const long UnansweredMaxAtEnd = 500;
+
+    private const long UnsentBytesMax = 1024 * 1024;
+
+    private const long StreamBytesFloor = 64L * 1024 * 1024;
+    private const long StreamBytesCeiling = 2L * 1024 * 1024 * 1024;
+
+    private string? _probeKey;
+    private long _answered;
+    private SlotDump? _dump;
+    private SlotMoveStream? _stream;
+    private long _sentCommands;
+    private long _streamed;
+    private long _streamedBytes;
+    private long _dumped;
+    private bool _hasSentIndexes;
+
+    /// <summary>The number of commands sent up to and including the last command of the key copy. Each copy command may carry hundreds of keys or elements.</summary>
+    private long _sentWithCopy;
+
+    /// <summary>Commands that the target had not answered at the last <see cref="TakeReplies"/>.</summary>
+    public long Unanswered => _sentCommands - _answered;
+
+    /// <summary>Commands that the target has yet to execute, sent or not.</summary>
+    public long Backlog => Unanswered + _stream!.CommandCount - _streamed;
+
+    /// <summary>The target's reply to the last <see cref="Ask"/>, as RESP; valid once <see cref="Unanswered"/> is 0.</summary>
+    public string Answer => link.Replies.Kept;
+
+    /// <summary>The bytes that wait to be sent to the slot move's target.</summary>
+    public long UnsentBytes => (_stream?.Output.Length ?? 0) + link.UnsentBytes;
+
+    /// <summary>The number of keys copied to the slot move's target so far.</summary>
+    public long KeyCount { get; private set; }
+
+    /// <summary>Whether buffered writes wait to be sent to the slot move's target.</summary>
+    public bool HasWrites => _stream is { Output.IsEmpty: false };
+
+    /// <summary>Whether the writes to the slots during the copy exceed the buffer limit.</summary>
+    /// <remarks>Writes queued in the connection count towards the buffer limit too. The copied keys queued ahead of them do not, because a single value may exceed the limit.</remarks>
+    public bool IsOverrun => _stream!.Output.Length + Math.Min(link.UnsentBytes, _streamedBytes) > StreamBytesMax(
+        host.Engine.Settings.MaxMemory, host.Engine.Server.Facts.SystemMemory);
+
+    /// <summary>Whether the target can take more keys now.</summary>
+    public bool HasRoom => link.UnsentBytes < UnsentBytesMax && Unanswered < UnansweredMax;
+
+    /// <summary>Whether the slot move's target has nearly caught up, so that the remaining writes take only a moment.</summary>
+    public bool IsNearlyCaughtUp => _answered >= _sentWithCopy && Unanswered <= UnansweredMaxAtEnd && !HasWrites && link.UnsentBytes < UnsentBytesMax;
+
+    /// <summary>The limit on writes buffered while the slots' keys are copied. This memory does not count towards <c>maxmemory</c>.</summary>
+    /// <param name="maxMemory">The <c>maxmemory</c> setting; 0 means no limit.</param>
+    /// <param name="systemMemory">The memory of the machine, or of the container.</param>
+    public static long StreamBytesMax(long maxMemory, long systemMemory) =>
+        Math.Clamp((maxMemory > 0 ? Math.Min(maxMemory, systemMemory) : systemMemory) / 4, StreamBytesFloor, StreamBytesCeiling);
+
+    /// <summary>Whether the connection to the slot move's target and the key copy are still usable; if not, gives the reason.</summary>
+    public bool IsUsable(out string reason)
+    {
+        reason = link.IsClosed ? "the connection to the target has ended" : _stream is { IsBroken: true } ? "a database was flushed or swapped meanwhile" : "";
+        return reason.Length == 0;
+    }
+
+    /// <summary>Counts the replies received from the slot move's target. Returns the first new error, or null.</summary>
+    public string? TakeReplies()
+    {
+        (_answered, var error) = link.Replies.Take();
+        return error;
+    }
+
+    /// <summary>Sends the slot move's target a request whose reply becomes <see cref="Answer"/>.</summary>
+    public void Ask(params ReadOnlySpan<string> request)
+    {
+        link.Replies.Keep(_sentCommands + 1);
+        Send(request);
+    }
+
+    /// <summary>
+    /// Sends a write that changes nothing. Only a serving master accepts it, and with a quorum the reply means that a majority has everything sent before.
+    /// IMPORTSLOTS proves neither, and for empty slots the target would get no other command.
+    /// </summary>
+    public void SendProbe() => Send("DEL", _probeKey ??= FindProbeKey());
+
+    /// <summary>Sends a request to the slot move's target.</summary>
+    public void Send(params ReadOnlySpan<string> request)
+    {
+        var output = new OutputBuffer();
+        RequestWriter.Write(output, request);
+        _sentCommands++;
+        link.Send(output);
+    }
+
+    /// <summary>Takes a snapshot of the keys and starts buffering writes. Returns false if too many snapshots are running.</summary>
+    public bool TryBeginCopy(bool gathersStrings)
+    {
+        if (host.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
+        {
+            return false;
+        }
+
+        SendSharedDefinitions(replacesFunctions: false);
+        SendIndexes();
+        host.Engine.Propagation.ForgetSelectedDatabase();
+        _stream = new SlotMoveStream(host.Engine, move);
+        var isMoving = new bool[KeySlot.Count];
+        foreach (var (first, last) in move.Slots)
+        {
+            isMoving.AsSpan(first, last - first + 1).Fill(true);
+        }
+
+        // In import-mode, the server being copied may still extend the TTL of a key that has expired here.
+        var expiredAtMs = host.Engine.Settings.ImportMode ? long.MinValue : host.NowMs;
+        _dump = new SlotDump(snapshot, key => isMoving[KeySlot.Of(key)], expiredAtMs, host.Machine.Clock, host.Machine.Workers)
+        {
+            GathersStrings = gathersStrings,
+            CountsUses = host.Engine.Settings.MaxMemoryPolicy.CountsUses,
+        };
+        return true;
+    }
+
+    /// <summary>Sends the next keys to the slot move's target. Returns true when all keys have been sent.</summary>
+    public bool CopySome()
+    {
+        var dump = _dump!;
+        var piece = dump.WritePiece();
+        _sentCommands += dump.CommandCount - _dumped;
+        (_dumped, _sentWithCopy) = (dump.CommandCount, _sentCommands);
+        KeyCount = dump.KeyCount;
+        link.Send(piece);
+        if (!dump.IsComplete)
+        {
+            return false;
+        }
+
+        EndDump();
+        return true;
+    }
+
+    /// <summary>
+    /// Sends the buffered writes. Returns false if there are none, or if the target is too far behind and <paramref name="everything"/> is not set.
+    /// </summary>
+    public bool SendWrites(bool everything = false)
+    {
+        if (!HasWrites || (Unanswered >= UnansweredMax && !everything))
+        {
+            return false;
+        }
+
+        var stream = _stream!;
+        _sentCommands += stream.CommandCount - _streamed;
+        _streamed = stream.CommandCount;
+        _streamedBytes += stream.Output.Length;
+        link.Send(stream.Output);
+        return true;
+    }
+
+    /// <summary>Sends all remaining data, after writes to the slots have stopped.</summary>
+    public void SendRest()
+    {
+        SendWrites(everything: true);
+        if (_stream!.TakeFunctionChange())
+        {
+            SendSharedDefinitions(replacesFunctions: true);
+        }
+
+        SendIndexes();
+    }
+
+    /// <summary>Buffers part of this node's propagated writes for the slot move's target.</summary>
+    public void Append(ReadOnlySpan<byte> bytes) => _stream?.Append(bytes);
+
+    /// <summary>Marks the end of a propagated command.</summary>
+    public void EndOfCommand() => _stream?.EndOfCommand();
+
+    /// <summary>Closes the connection to the slot move's target and stops copying keys.</summary>
+    public void Close()
+    {
+        link.Close();
+        _stream = null;
+        _dump?.Abandon();
+        EndDump();
+    }
+
+    /// <summary>Sends the scripts, functions, users and settings that all shards share, because a new shard has none yet.</summary>
+    private void SendSharedDefinitions(bool replacesFunctions)
+    {
+        var engine = host.Engine;
+        var output = new OutputBuffer();
+        foreach (var script in engine.Definitions.GetSharedScripts())
+        {
+            Write("SCRIPT"u8.ToArray(), "LOAD"u8.ToArray(), script);
+        }
+
+        if (engine.Cluster!.View.Map is { } map && !map.HasSlots(map.IndexOf(move.To)))
+        {
+            if (replacesFunctions)
+            {
+                Write("FUNCTION"u8.ToArray(), "FLUSH"u8.ToArray());
+            }
+
+            foreach (var library in engine.Definitions.GetFunctionLibraries())
+            {
+                Write("FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), "REPLACE"u8.ToArray(), library);
+            }
+
+            foreach (var request in engine.Definitions.GetShardSettings())
+            {
+                Write(request);
+            }
+        }
+
+        link.Send(output);
+
+        void Write(params byte[][] request)
+        {
+            RequestWriter.Write(output, new OwnedArguments(request).View);
+            _sentCommands++;
+        }
+    }
+
+    /// <summary>Sends the search index definitions. The target applies them only if it has no slots, and has dropped its own indexes by then. The definitions are always sent, so that an earlier release refuses keys that it would not index.</summary>
+    private void SendIndexes()
+    {
+        var indexes = IndexSet.Of(host.Engine.Indexes.GetDefinitionRequests());
+        if (indexes.Count == 0 && !_hasSentIndexes)
+        {
+            return;
+        }
+
+        var output = new OutputBuffer();
+        RequestWriter.Write(output, indexes.ToCommand(keepsOthers: false).View);
+        _sentCommands++;
+        _hasSentIndexes = true;
+        link.Send(output);
+    }
+
+    /// <summary>Finds a nonexistent key in the moving slots; its name contains the move's random id.</summary>
+    private string FindProbeKey()
+    {
+        Span<byte> tag = stackalloc byte[16];
+        for (var number = 0; ; number++)
+        {
+            number.TryFormat(tag, out var length, provider: CultureInfo.InvariantCulture);
+            if (move.Has(KeySlot.Of(tag[..length])))
+            {
+                return $"{{{Encoding.ASCII.GetString(tag[..length])}}}{move.Id}";
+            }
+        }
+    }
+
+    private void EndDump()
+    {
+        if (_dump is { } dump)
+        {
+            host.Keyspace.Post(new FreeSnapshot(dump, host));
+        }
+
+        _dump = null;
+    }
+
+    /// <summary>Frees a snapshot that is no longer needed, a little in each turn.</summary>
+    private sealed record FreeSnapshot(SlotDump Dump, SlotMoveServices Host) : IKeyspaceWork, IThreadPoolWorkItem
+    {
+        public void Execute(KeyspaceTurn turn)
+        {
+            if (!Dump.Clear())
+            {
+                Host.Machine.Workers.Run(this);
+            }
+        }
+
+        void IThreadPoolWorkItem.Execute() => Host.Keyspace.Post(this);
+    }
+}

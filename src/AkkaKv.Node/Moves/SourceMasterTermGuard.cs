@@ -1,0 +1,46 @@
+namespace AkkaKv.Node.Moves;
+
+/// <summary>
+/// Ties a slot move to the source master's term. Only a serving master is known to have every acknowledged write, and only within one term is it certain that
+/// no other master has accepted writes since the copy began.
+/// </summary>
+/// <remarks>The times that a slot move's term check uses are monotonic milliseconds.</remarks>
+internal sealed class SourceMasterTermGuard
+{
+    /// <summary>How long a move waits for its master to serve again. A lease that lapses on a busy machine is renewed sooner.</summary>
+    public const long PauseMaxMs = 10_000;
+
+    /// <summary>The error text for a master that cannot move slots because it is not serving.</summary>
+    public const string NotServing = "this master does not serve its shard (it has no lease, or does not know that it has every acknowledged write); "
+        + "start the shard's other nodes and check the sentinels";
+
+    private long? _term;
+    private long? _pausedSince;
+
+    /// <summary>Why the slot move must be abandoned; null if it may continue.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>Whether the slot move may take a step now. If not, the move waits, unless there is a <see cref="Failure"/>.</summary>
+    /// <param name="servingTerm">The term in which the master serves now; null if it is not serving.</param>
+    /// <param name="now">The current monotonic time in milliseconds.</param>
+    public bool Allows(long? servingTerm, long now)
+    {
+        if (servingTerm is null)
+        {
+            if (now - (_pausedSince ??= now) >= PauseMaxMs)
+            {
+                Failure ??= NotServing;
+            }
+
+            return false;
+        }
+
+        _pausedSince = null;
+        if ((_term ??= servingTerm) != servingTerm)
+        {
+            Failure ??= "the shard has begun a new term since the move began; start the move again";
+        }
+
+        return Failure is null;
+    }
+}

@@ -1,0 +1,221 @@
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// The full resynchronisations of the attached replicas: hosts <see cref="FullSyncQueue"/> on the keyspace's turn, takes the snapshots and hands
+/// their pieces to the actors of the replicas.
+/// </summary>
+internal sealed class FullSyncCoordinator(
+    ReplicationContext context, AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings, Func<int> streamDatabase)
+{
+    private readonly FullSyncQueue _queue = new(settings);
+    private readonly Queue<FullSyncEffect> _due = new();
+    private readonly List<FullSyncEffect> _outbox = [];
+
+    private SnapshotDump? _snapshot;
+    private bool _isPerforming;
+
+    /// <summary>The settings for full resynchronisations, which may change at any time.</summary>
+    public FullSyncSettings Settings
+    {
+        get => _queue.Settings;
+        set => _queue.Settings = value;
+    }
+
+    private long Now => context.MonotonicMs;
+
+    /// <summary>
+    /// Queues a replica for a full resynchronisation. It gets a snapshot of its own if it needs the length in advance (it does not understand end marks) or
+    /// wants only a part of the data.
+    /// </summary>
+    public void Ask(ReplicaFeed feed)
+    {
+        var handshake = feed.Session.Handshake;
+        _queue.Ask(
+            Now, feed.Number, isAlone: !handshake.UnderstandsEndMark || handshake.ExcludesData, _outbox, format: feed.Dialect == Dialect.Valkey9 ? 1 : 0);
+        Perform();
+    }
+
+    /// <summary>Called when a replica can take the next piece of its snapshot.</summary>
+    public void Ready(ReplicaFeed feed)
+    {
+        _queue.Ready(Now, feed.Number, _outbox);
+        Perform();
+    }
+
+    /// <summary>Removes a disconnected replica from the queue of full resynchronisations.</summary>
+    public void Leave(long number)
+    {
+        _queue.Leave(Now, number, _outbox);
+        Perform();
+    }
+
+    /// <summary>Advances the queue of full resynchronisations; call several times a second.</summary>
+    public void Cron()
+    {
+        if (_queue.WaitingCount == 0 && _queue.TakingCount == 0)
+        {
+            return;
+        }
+
+        _queue.Tick(Now, context.Engine.Store.SnapshotMemory, _outbox);
+        Perform();
+    }
+
+    /// <summary>
+    /// Runs one slice of the cleanup of a snapshot that is no longer needed. The next slice is posted from another thread, so that requests go first.
+    /// </summary>
+    public void Clear(SnapshotDump snapshot)
+    {
+        if (!snapshot.Clear())
+        {
+            context.Machine.Workers.Run(() => context.Actors.Keyspace.Post(new ReplicaKeyspaceWork.ClearSnapshot(replicas, snapshot)));
+        }
+    }
+
+    /// <summary>Performs the full resynchronisation queue's effects in order. Further effects that they cause are queued after those already due.</summary>
+    private void Perform()
+    {
+        foreach (var effect in _outbox)
+        {
+            _due.Enqueue(effect);
+        }
+
+        _outbox.Clear();
+        if (_isPerforming)
+        {
+            return;
+        }
+
+        _isPerforming = true;
+        while (_due.TryDequeue(out var effect))
+        {
+            Perform(effect);
+        }
+
+        _isPerforming = false;
+    }
+
+    private void Perform(FullSyncEffect effect)
+    {
+        switch (effect)
+        {
+            case FullSyncEffect.BeginFullSyncSnapshot begin:
+                Begin(begin.Replicas);
+                break;
+            case FullSyncEffect.WriteSnapshotPiece write:
+                WritePiece(write.Replicas);
+                break;
+            case FullSyncEffect.DisconnectReplica drop when replicas.Find(drop.Replica)?.Feed is { } feed:
+                context.Log.Warning("Connection with replica {0} closed: {1}", feed.Connection.PeerName, drop.Reason);
+                feed.Connection.Close();
+                break;
+            case FullSyncEffect.AbandonSnapshot when _snapshot is { } unwanted:
+                _snapshot = null;
+                unwanted.Abandon();
+                Clear(unwanted);
+                break;
+        }
+    }
+
+    /// <summary>Takes a snapshot of the whole keyspace at the current offset. The stream continues from there with a new SELECT.</summary>
+    private void Begin(IReadOnlyList<long> numbers)
+    {
+        var engine = context.Engine;
+        if (engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
+        {
+            _queue.BeginFailed(Now);
+            return;
+        }
+
+        // A replica that wants a filtered snapshot never shares it, so the first handshake decides.
+        var handshake = replicas.Find(numbers[0])?.Feed.Session.Handshake;
+        var isForValkey = numbers.Any(number => replicas.Find(number)?.Feed.Dialect == Dialect.Valkey9);
+        if (handshake is { ExcludesData: true })
+        {
+            snapshot.Abandon();
+        }
+
+        engine.Propagation.ForgetSelectedDatabase();
+        var preamble = new RdbPreamble(
+            RdbPreamble.CompatibleVersion,
+            engine.Server.UnixTimeMicroseconds / 1_000_000,
+            engine.Store.UsedMemory,
+            new RdbReplicationPosition(streamDatabase(), history.Id.ToString(), history.Offset))
+        {
+            FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : engine.Definitions.GetFunctionLibraries(),
+            IndexDefinitions = handshake is { ExcludesData: true } ? [] : engine.Indexes.GetDefinitionRequests(),
+            QuorumMembers = replicas.QuorumMembers,
+        };
+        var format = RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000), IsForValkey = isForValkey };
+        _snapshot = new SnapshotDump(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
+        context.Log.Info("A snapshot begins for {0} replicas", numbers.Count);
+        var decided = new ReplicaInput.PsyncDecided(SyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
+        foreach (var number in numbers)
+        {
+            if (replicas.Find(number) is not { } replica)
+            {
+                continue;
+            }
+
+            replicas.Refusals.SnapshotBegins(replica.Feed);
+            replicas.BeginFeed(replica, decided, history.Offset);
+        }
+    }
+
+    private void WritePiece(IReadOnlyList<long> numbers)
+    {
+        var snapshot = _snapshot!;
+        var piece = snapshot.WritePiece();
+        var readers = snapshot.NewerKeys.Count == 0 ? numbers : [.. numbers.Where(number => !DropIfUnable(number, snapshot))];
+        for (var index = 0; index < readers.Count; index++)
+        {
+            var isLastReader = index == readers.Count - 1;
+            replicas.Find(readers[index])?.Actor.Post(new ReplicaMessage.SnapshotChunk(isLastReader ? piece : Copy(piece), snapshot.IsComplete));
+        }
+
+        if (readers.Count == 0)
+        {
+            piece.Clear();
+        }
+
+        if (snapshot.IsComplete)
+        {
+            _snapshot = null;
+            Clear(snapshot);
+        }
+
+        _queue.Written(Now, snapshot.IsComplete, _outbox);
+        Perform();
+    }
+
+    /// <summary>
+    /// Disconnects a replica that cannot hold a key of the snapshot, before it gets that key. The snapshot goes on without it when its connection has ended.
+    /// </summary>
+    private bool DropIfUnable(long number, SnapshotDump snapshot)
+    {
+        if (replicas.Find(number)?.Feed is not { } feed || snapshot.NewerKeys.FirstOrDefault(key => !feed.Dialect.Holds(key.Feature)) is not { } obstacle)
+        {
+            return false;
+        }
+
+        replicas.Refusals.Disconnected(feed, obstacle, streamEnd: null);
+        feed.Connection.Close();
+        return true;
+    }
+
+    private static OutputBuffer Copy(OutputBuffer piece)
+    {
+        var copy = new OutputBuffer();
+        foreach (var segment in piece)
+        {
+            copy.Write(segment.Span);
+        }
+
+        return copy;
+    }
+}

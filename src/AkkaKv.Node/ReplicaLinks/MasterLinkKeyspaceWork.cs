@@ -1,0 +1,60 @@
+using AkkaKv.Node.DataNode;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>Work that the link to the master asks the keyspace to do in a turn.</summary>
+internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int generation) : IKeyspaceWork
+{
+    protected FollowedMaster Master { get; } = master;
+
+    protected int Generation { get; } = generation;
+
+    public abstract void Execute(KeyspaceTurn turn);
+
+    /// <summary>Asks for the position to resync from, after all earlier messages have been handled.</summary>
+    internal sealed class ResyncPositionRequest(FollowedMaster master, int generation) : MasterLinkKeyspaceWork(master, generation)
+    {
+        public override void Execute(KeyspaceTurn turn) => Master.SendPosition(Generation);
+    }
+
+    /// <summary>The master has accepted a partial resynchronisation under this replication id.</summary>
+    internal sealed class PartialResyncAccepted(FollowedMaster master, int generation, ReplicationId id) : MasterLinkKeyspaceWork(master, generation)
+    {
+        public override void Execute(KeyspaceTurn turn) => Master.Continue(Generation, id);
+    }
+
+    /// <summary>Makes the master's loaded snapshot the node's data.</summary>
+    internal sealed class InstallMasterSnapshot(FollowedMaster master, int generation, SnapshotLoad load) : MasterLinkKeyspaceWork(master, generation)
+    {
+        public override void Execute(KeyspaceTurn turn) => Master.Adopt(Generation, load, turn.NowMs);
+    }
+
+    /// <summary>Reports that a planned failover's target has taken over, or has refused.</summary>
+    internal sealed class FailoverAnswered(FollowedMaster master, int generation, bool accepted) : MasterLinkKeyspaceWork(master, generation)
+    {
+        public override void Execute(KeyspaceTurn turn) => Master.AnswerFailover(Generation, accepted);
+    }
+
+    /// <summary>The link to the master has gone up or down.</summary>
+    internal sealed class MasterLinkStateChanged(FollowedMaster master, int generation, bool isUp) : MasterLinkKeyspaceWork(master, generation)
+    {
+        public override void Execute(KeyspaceTurn turn) => Master.ChangeLink(Generation, isUp, turn.NowMs);
+    }
+}
+
+/// <summary>Commands from the master's stream, executed on the keyspace's turn. Each link has one instance, which is posted again for each batch.</summary>
+internal sealed class MasterCommandBatch(FollowedMaster master, int generation, MasterConnection connection) : IKeyspaceWork
+{
+    /// <summary>The offset up to which the stream is applied, after the batch.</summary>
+    public long Offset { get; set; }
+
+    /// <summary>The offset at which the master asked for a confirmation in this batch, or -1.</summary>
+    public long AckRequestedAt { get; set; } = -1;
+
+    public int Generation => generation;
+
+    public MasterConnection Connection => connection;
+
+    public void Execute(KeyspaceTurn turn) => master.Apply(this, turn.NowMs);
+}

@@ -1,0 +1,50 @@
+using AkkaKv.Node.DataNode;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>Work that a replica's actor asks the keyspace to do in a turn.</summary>
+internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspaceWork
+{
+    protected AttachedReplicas Replicas { get; } = replicas;
+
+    public abstract void Execute(KeyspaceTurn turn);
+
+    /// <summary>The replica's state, as INFO shows it, has changed.</summary>
+    internal sealed class ReplicaStateUpdate(AttachedReplicas replicas, ReplicaFeed feed, ReplicaState state) : ReplicaKeyspaceWork(replicas)
+    {
+        public override void Execute(KeyspaceTurn turn) => Replicas.ChangeState(feed, state);
+    }
+
+    /// <summary>Requests the next piece of a replica's snapshot, because the connection can take more.</summary>
+    internal sealed class SnapshotChunkRequest(AttachedReplicas replicas, ReplicaFeed feed) : ReplicaKeyspaceWork(replicas)
+    {
+        public override void Execute(KeyspaceTurn turn) => Replicas.SyncsOf(feed).Ready(feed);
+    }
+
+    /// <summary>The probe for a Redis replica's dialect has finished.</summary>
+    internal sealed class DialectProbeFinished(AttachedReplicas replicas, ReplicaFeed feed, Dialect? dialect, PendingPsync request) : ReplicaKeyspaceWork(replicas)
+    {
+        public override void Execute(KeyspaceTurn turn) => Replicas.BeginInDialect(feed, dialect, request);
+    }
+
+    /// <summary>Reports the offset at which a replica's stream has ended, before a command that the replica would not understand.</summary>
+    internal sealed class UnsupportedCommandFound(AttachedReplicas replicas, ReplicaFeed feed, IncompatibleKey obstacle, long offset) : ReplicaKeyspaceWork(replicas)
+    {
+        public override void Execute(KeyspaceTurn turn) => Replicas.Refusals.Disconnected(feed, obstacle, offset);
+    }
+
+    /// <summary>Continues the cleanup of an abandoned snapshot.</summary>
+    internal sealed class ClearSnapshot(AttachedReplicas replicas, SnapshotDump snapshot) : ReplicaKeyspaceWork(replicas)
+    {
+        public override void Execute(KeyspaceTurn turn) => Replicas.FullSyncs.Clear(snapshot);
+    }
+
+    /// <summary>Reports that a replica's actor has ended and no longer uses the replica's feed.</summary>
+    internal sealed class ReplicaActorStopped(AttachedReplicas replicas, ReplicaFeed feed) : ReplicaKeyspaceWork(replicas)
+    {
+        public override void Execute(KeyspaceTurn turn) => Replicas.Release(feed);
+    }
+}

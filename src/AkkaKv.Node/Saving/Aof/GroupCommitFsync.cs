@@ -1,0 +1,43 @@
+using AkkaKv.Network;
+using AkkaKv.Node.DataNode;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// With <c>appendfsync always</c>, the requests that arrive together at a socket thread are executed first and then share one fsync, on a turn of the keyspace
+/// on that same thread. Used on the keyspace's turn.
+/// </summary>
+/// <param name="network">Runs a callback at the end of the socket thread's round.</param>
+/// <param name="keyspace">The keyspace's mailbox.</param>
+/// <param name="fsync">Writes and fsyncs the pending bytes of the append-only file.</param>
+internal sealed class GroupCommitFsync(INetwork network, IMailbox keyspace, Action fsync) : IKeyspaceWork
+{
+    private Action? _post;
+    private long _leftAt = -1;
+    private bool _isComing;
+
+    /// <summary>Whether the appended bytes will be fsynced at the end of the socket thread's round. If false, the append-only file's writer must be woken.</summary>
+    public bool Takes(AofStream stream)
+    {
+        if (_isComing || stream is not { IsAlways: true, WaitingBytes: > 0 } || stream.EndOffset == _leftAt)
+        {
+            return _isComing;
+        }
+
+        _isComing = network.TryAtEndOfRound(_post ??= () => keyspace.Post(this));
+        return _isComing;
+    }
+
+    /// <summary>Resets the state when a new stream to the append-only file begins.</summary>
+    public void Reset() => _leftAt = -1;
+
+    /// <summary>Leaves the bytes appended so far to the writer's worker.</summary>
+    public void Leave(AofStream stream) => _leftAt = stream.EndOffset;
+
+    /// <inheritdoc/>
+    public void Execute(KeyspaceTurn turn)
+    {
+        _isComing = false;
+        fsync();
+    }
+}

@@ -1,0 +1,86 @@
+using System.Runtime.InteropServices;
+using System.Text;
+
+namespace AkkaKv.Platform;
+
+/// <summary>
+/// On Linux a beacon is a datagram socket with an abstract Unix address, which is visible within one network namespace. Other systems have none.
+/// </summary>
+/// <remarks>A beacon's socket address is no file, so it cannot be deleted, and firewalls do not see it. A process id would not do: it is reused, and means another process in each container. The descriptor is never closed, and has no handle that a finalizer could close.</remarks>
+public sealed partial class SystemLivenessBeacons : IProcessLivenessBeacons
+{
+    private const int NameLength = 32;
+    private const short UnixFamily = 1;
+    private const int Datagram = 2;
+    private const int CloseOnExec = 0x80000;
+    private const int Receiving = 0;
+    private const int ConnectionRefused = 111;
+
+    private readonly Lazy<string> _own = new(Create);
+
+    private SystemLivenessBeacons()
+    {
+    }
+
+    /// <summary>The shared instance of the operating system's process beacons.</summary>
+    public static SystemLivenessBeacons Instance { get; } = new();
+
+    /// <inheritdoc/>
+    public string Own => _own.Value;
+
+    /// <inheritdoc/>
+    public ProcessLiveness Probe(string name)
+    {
+        if (name.Length != NameLength || !TryOpen(out var socket))
+        {
+            return ProcessLiveness.Unknown;
+        }
+
+        var address = AddressOf(name);
+        var state = Connect(socket, address, address.Length) == 0 ? ProcessLiveness.Present
+            : Marshal.GetLastPInvokeError() == ConnectionRefused ? ProcessLiveness.Absent
+            : ProcessLiveness.Unknown;
+        _ = Close(socket);
+        return state;
+    }
+
+    private static string Create()
+    {
+        if (!TryOpen(out var socket))
+        {
+            return "";
+        }
+
+        var name = Guid.NewGuid().ToString("N");
+        var address = AddressOf(name);
+        if (Bind(socket, address, address.Length) != 0)
+        {
+            _ = Close(socket);
+            return "";
+        }
+
+        // Nothing reads from the beacon's socket, so make it accept no data.
+        _ = Shutdown(socket, Receiving);
+        return name;
+    }
+
+    private static bool TryOpen(out int socket) => (socket = OperatingSystem.IsLinux() ? Open(UnixFamily, Datagram | CloseOnExec, 0) : -1) >= 0;
+
+    /// <summary>A struct sockaddr_un. The leading zero of the path makes it abstract.</summary>
+    private static byte[] AddressOf(string name) => [.. BitConverter.GetBytes(UnixFamily), .. Encoding.ASCII.GetBytes("\0akkakv-" + name)];
+
+    [LibraryImport("libc", EntryPoint = "socket")]
+    private static partial int Open(int family, int type, int protocol);
+
+    [LibraryImport("libc", EntryPoint = "bind")]
+    private static partial int Bind(int socket, ReadOnlySpan<byte> address, int length);
+
+    [LibraryImport("libc", EntryPoint = "connect", SetLastError = true)]
+    private static partial int Connect(int socket, ReadOnlySpan<byte> address, int length);
+
+    [LibraryImport("libc", EntryPoint = "shutdown")]
+    private static partial int Shutdown(int socket, int direction);
+
+    [LibraryImport("libc", EntryPoint = "close")]
+    private static partial int Close(int socket);
+}

@@ -1,0 +1,254 @@
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Clients;
+
+/// <summary>One client's route to one shard. Its requests to that shard are on one connection at a time, which keeps their order.</summary>
+internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
+{
+    /// <summary>After a master has refused a connection, the client's requests get that error for this long.</summary>
+    private const long RefusalMs = 100;
+
+    private SharedConnection? _shared;
+    private SharedConnectionIdentity? _sharedIdentity;
+    private long _reconnectAtMs = long.MinValue;
+    private MasterAddress? _failedMaster;
+    private string? _refusal;
+    private bool _isResubscribing;
+    private bool _isAtReplica;
+
+    /// <summary>The run id of the master to which the client's last ready connection was lost; empty if that master reported no run id.</summary>
+    private string? _lostRunId;
+
+    /// <summary>The connection of the client's last write to this shard.</summary>
+    private MasterConnection? _writtenOn;
+    private bool _hasWritesElsewhere;
+
+    public RoutedClient Client => client;
+
+    public RoutedShard Shard => shard;
+
+    public bool IsHome => client.Lanes.Home == this;
+
+    public DedicatedConnection? Own { get; private set; }
+
+    /// <summary>The connection that carries the client's in-flight requests to this shard.</summary>
+    public MasterConnection? Current { get; private set; }
+
+    public int InFlight { get; private set; }
+
+    /// <summary>When the client's next request started waiting for a connection to this shard.</summary>
+    public long? WaitingSinceMs { get; set; }
+
+    /// <summary>Whether the last attempt to connect to this master failed.</summary>
+    public bool HasFailed { get; private set; }
+
+    public bool HasWrites => _writtenOn is not null;
+
+    /// <summary>The error with which the master has just refused the client's connection.</summary>
+    public string? Refusal => IsPausing ? _refusal : null;
+
+    private RouterLoop Loop => shard.Loop;
+
+    /// <summary>Whether the back-off after a failed connection attempt is still running. It does not apply to a new master.</summary>
+    private bool IsPausing => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
+
+    /// <summary>Whether the next request must wait for the replies to requests in flight, either the client's or those that replay its state.</summary>
+    public bool MustDrain(Request request, bool mayShare) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
+    {
+        { IsUsable: false } => true,
+        SharedConnection shared => !mayShare || (request.Command.MayWrite && !shared.CarriesWrites) || !client.Limits.HasRoomOnShared(request),
+        _ => false,
+    });
+
+    /// <summary>The connection for the client's next request to this shard, once <see cref="MustDrain"/> is false; null if no connection is ready yet.</summary>
+    public MasterConnection? FindConnection(bool mayShare, bool writes)
+    {
+        if (!shard.TakesRequests)
+        {
+            return null;
+        }
+
+        if (InFlight > 0)
+        {
+            return Current;
+        }
+
+        if (mayShare && FindShared(writes || client.HasWritesInInput) is { } shared)
+        {
+            if (shared.IsUsable)
+            {
+                return shared;
+            }
+
+            shard.AddWaiter(client);
+            return Own is { IsUsable: true } ? Own : null;
+        }
+
+        Connect();
+        return Own is { IsUsable: true } ? Own : null;
+    }
+
+    /// <summary>Opens the client's dedicated connection to the shard's master, unless one exists or the reconnect back-off is running.</summary>
+    public void Connect()
+    {
+        if (Own is { RetiredUntilMs: null } || !shard.MayConnect)
+        {
+            return;
+        }
+
+        if (IsPausing)
+        {
+            Loop.ReviewAtTick(client);
+            return;
+        }
+
+        if (Own is { } retired)
+        {
+            OnEnded(retired);
+        }
+
+        SetResubscribing(client.State.Listens);
+        Own = new DedicatedConnection(this, shard.Master!);
+        Own.Open();
+    }
+
+    public void OnSent(MasterConnection connection, Request request)
+    {
+        (Current, WaitingSinceMs, request.Lane, request.State) = (connection, null, this, RequestState.Sent);
+        InFlight += request.Count;
+        client.Lanes.InFlight += request.Count;
+        if (connection is SharedConnection shared)
+        {
+            shared.UsedAtMs = Loop.NowMs;
+        }
+
+        connection.Await(request);
+    }
+
+    /// <summary>Records that an in-flight request to this shard was answered or lost.</summary>
+    public void OnSettled(Request request)
+    {
+        InFlight -= request.Count;
+        client.Lanes.InFlight -= request.Count;
+    }
+
+    /// <summary>Records that a master has executed a write, which a later WAIT must cover.</summary>
+    public void OnWritten(MasterConnection connection)
+    {
+        if (connection == _writtenOn)
+        {
+            return;
+        }
+
+        _hasWritesElsewhere |= _writtenOn is not null && !IsSameMaster(_writtenOn, connection);
+        _writtenOn = connection;
+    }
+
+    /// <summary>Whether the connection's master has executed all the client's writes to this shard. Returns false once after a change of master.</summary>
+    public bool ConfirmHasAllWrites(MasterConnection connection)
+    {
+        var vouches = !_hasWritesElsewhere && (_writtenOn is null || IsSameMaster(_writtenOn, connection));
+        if (!vouches)
+        {
+            (_hasWritesElsewhere, _writtenOn) = (false, null);
+        }
+
+        return vouches;
+    }
+
+    public void OnTrusted(DedicatedConnection connection, bool wasDismissed, bool isReplica)
+    {
+        _isAtReplica = isReplica;
+
+        // If the master is still the same, the client has missed messages and must be disconnected to notice. A node that is now a replica closed the
+        // connection for its handover.
+        if (wasDismissed)
+        {
+            client.Dismiss(null);
+        }
+        else if (connection.RunId == _lostRunId && !isReplica && client.State.Listens)
+        {
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+    }
+
+    public void OnReady(DedicatedConnection connection)
+    {
+        // Requests were not held for this subscriber, so it may have missed published messages.
+        if (_lostRunId is not null && client.State.IsSubscribed && connection.IsTrusted && !shard.AwaitsSubscribers && !_isAtReplica)
+        {
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+
+        SetResubscribing(false);
+        if (_lostRunId is not null)
+        {
+            client.Notices.FlushCache();
+        }
+
+        _lostRunId = null;
+        if (client.State.KnowsId && !connection.HasItsId && client.Lanes.WasAdmitted)
+        {
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+
+        client.Review();
+    }
+
+    public void OnEnded(DedicatedConnection connection)
+    {
+        if (connection != Own)
+        {
+            return;
+        }
+
+        Own = null;
+        SetResubscribing(false);
+        _refusal = connection.Refusal;
+        HasFailed = !connection.WasReady && connection.RetiredUntilMs is null;
+        if (HasFailed)
+        {
+            (_failedMaster, _reconnectAtMs) = (connection.Address, Loop.NowMs + (_refusal is null ? RoutedShard.ReconnectMs : RefusalMs));
+        }
+
+        if (connection.WasReady)
+        {
+            _lostRunId = connection.RetiredUntilMs is null ? connection.RunId ?? "" : "";
+        }
+
+        client.Lanes.OnEnded(connection);
+    }
+
+    /// <summary>Closes the client's dedicated connection to this shard, whose state is not needed any more.</summary>
+    public void Disconnect()
+    {
+        var own = Own;
+        (Own, _lostRunId) = (null, null);
+        SetResubscribing(false);
+        own?.Close();
+    }
+
+    private static bool IsSameMaster(MasterConnection a, MasterConnection b) => a == b || (a.IsTrusted && a.RunId == b.RunId && a.Address == b.Address);
+
+    private SharedConnection? FindShared(bool carriesWrites)
+    {
+        var identity = client.State.Identity!;
+        if (!ReferenceEquals(identity, _sharedIdentity) || _shared is not { IsUsable: true } || _shared.CarriesWrites != carriesWrites)
+        {
+            (_shared, _sharedIdentity) = (shard.FindShared(identity, carriesWrites), identity);
+        }
+
+        return _shared;
+    }
+
+    private void SetResubscribing(bool isResubscribing)
+    {
+        if (isResubscribing != _isResubscribing)
+        {
+            Loop.Common.CountResubscribing(isResubscribing ? 1 : -1);
+        }
+
+        _isResubscribing = isResubscribing;
+    }
+}

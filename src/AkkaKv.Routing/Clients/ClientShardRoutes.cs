@@ -1,0 +1,132 @@
+using System.Text;
+using AkkaKv.Routing.Masters;
+
+namespace AkkaKv.Routing.Clients;
+
+/// <summary>
+/// A client's lanes, one per shard that it uses. The home lane always has a dedicated connection, on which the client logs in, appears in CLIENT LIST, and runs
+/// commands without keys. Any shard can be the home; it changes transparently when that shard is down or has no slots.
+/// </summary>
+internal sealed class ClientShardRoutes(RoutedClient client)
+{
+    private readonly List<ClientShardRoute> _lanes = [];
+    private readonly Dictionary<int, ClientShardRoute> _byShard = [];
+
+    /// <summary>The client's home lane, to the shard that runs its commands without keys; null until a shard is known.</summary>
+    public ClientShardRoute? Home { get; private set; }
+
+    /// <summary>Whether a master has accepted the client since its home connection was last lost. CLIENT KILL and ACL DELUSER look like such a loss, so no request is sent until a master accepts the client again.</summary>
+    public bool IsAdmitted { get; private set; }
+
+    public bool WasAdmitted { get; private set; }
+
+    /// <summary>The number of the client's requests that masters have not answered yet.</summary>
+    public int InFlight { get; set; }
+
+    public List<ClientShardRoute> All => _lanes;
+
+    private ShardTable Shards => client.Loop.Shards;
+
+    public ClientShardRoute Of(RoutedShard shard)
+    {
+        if (Home?.Shard == shard)
+        {
+            return Home;
+        }
+
+        if (!_byShard.TryGetValue(shard.Index, out var lane))
+        {
+            _lanes.Add(_byShard[shard.Index] = lane = new ClientShardRoute(client, shard));
+        }
+
+        return lane;
+    }
+
+    /// <summary>Chooses the client's home shard, and opens the connections that the client needs whether or not it sends anything.</summary>
+    public void Maintain()
+    {
+        if (Home?.Shard is not { HasSlots: true, IsUp: true })
+        {
+            MoveHome(Shards.PickLive(client.Id) ?? (Home?.Shard is { HasSlots: true } kept ? kept : Shards.All.FirstOrDefault(shard => shard.HasSlots)));
+        }
+
+        if (Home is null)
+        {
+            return;
+        }
+
+        Home.Connect();
+        IsAdmitted = (IsAdmitted || Home.Own is { IsUsable: true }) && !client.IsDismissed;
+        WasAdmitted |= IsAdmitted;
+        if (!client.State.NeedsAllShards)
+        {
+            return;
+        }
+
+        foreach (var shard in Shards.All)
+        {
+            if (shard.IsInUse)
+            {
+                Of(shard).Connect();
+            }
+        }
+    }
+
+    /// <summary>Handles the unexpected close of one of the client's dedicated connections to a master.</summary>
+    public void OnEnded(DedicatedConnection connection)
+    {
+        var state = client.State;
+        client.Review();
+        if (connection.Refusal is { } refusal && (!WasAdmitted || state.Listens))
+        {
+            // Pass the master's refusal of the connection on to the client, as a single server would have sent it.
+            client.Replies.OnPush(connection, Encoding.UTF8.GetBytes($"-{refusal}\r\n"));
+            client.Dismiss(RouterErrorKind.NoMaster);
+        }
+
+        if (!connection.WasReady)
+        {
+            return;
+        }
+
+        IsAdmitted &= !connection.Lane.IsHome;
+        client.Notices.FlushCache();
+        if (!connection.Shard.IsInUse)
+        {
+            return;
+        }
+
+        client.Notices.BeginFailover(connection.Shard);
+
+        // Client libraries restore their connection state when they reconnect. A master that announces its handover has sent the scripts to its successor.
+        var losesScripts = state.UsesScripts && !connection.IsTrusted && !(connection.HasItsId && connection.RetiredUntilMs is not null);
+        if (connection.IsTunnel || state.IsMonitor || state.RedirectsTracking || (state.IsTracking && !state.IsResp3) || losesScripts)
+        {
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+    }
+
+    /// <summary>Closes the client's dedicated connections to masters, except the given connection.</summary>
+    public void Disconnect(DedicatedConnection? except = null)
+    {
+        foreach (var lane in _lanes)
+        {
+            if (except is null || lane.Own != except)
+            {
+                lane.Disconnect();
+            }
+        }
+    }
+
+    private void MoveHome(RoutedShard? shard)
+    {
+        if (shard is null || shard == Home?.Shard)
+        {
+            return;
+        }
+
+        Home?.Own?.SetHome(false);
+        Home = Of(shard);
+        Home.Own?.SetHome(true);
+    }
+}

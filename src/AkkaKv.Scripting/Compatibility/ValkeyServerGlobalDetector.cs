@@ -1,0 +1,26 @@
+namespace AkkaKv.Scripting.Compatibility;
+
+/// <summary>Valkey's global <c>server</c>, which Redis does not have.</summary>
+public static class ValkeyServerGlobalDetector
+{
+    /// <summary>Whether a function library uses <c>server</c>, other than in <c>redis or server</c>. False if the text is not a library.</summary>
+    public static bool IsNeededBy(byte[] library)
+    {
+        int firstLineEnd = Array.IndexOf(library, (byte)'\n');
+        if (firstLineEnd < 0 || library.AsSpan().IndexOf("server"u8) < 0)
+        {
+            return false;
+        }
+
+        ReadOnlyMemory<byte> code = library.AsMemory(firstLineEnd);
+        try
+        {
+            return Translator.FindGlobals(code)
+                .Any(name => code.Span[name.Start..name.End].SequenceEqual("server"u8) && !code.Span[..name.Start].EndsWith("redis or "u8));
+        }
+        catch (SyntaxException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using System.Buffers.Binary;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation.Running;
+
+/// <summary>
+/// Reads what <see cref="ShardRecordWriter"/> has written. The checksums find accidents; records are checked all the same, since a client can
+/// send parts too.
+/// </summary>
+internal static class ShardRecordReader
+{
+    private const int BlockBytesMax = 2 * AggregateLimits.RowBytesMax;
+
+    public static IEnumerable<WorkStep> Read(ReadOnlyMemory<byte> part, ulong shape, RowCollector collector, int width, StepMeter meter)
+    {
+        ulong checksum = shape;
+        bool isFirst = true;
+        while (TakeBlock(ref part, ref checksum) is { Length: > 0 } block)
+        {
+            meter.AddBytes(4L * block.Length);
+            for (var records = new ValueReader(block); !records.IsAtEnd; isFirst = false)
+            {
+                collector.Import(ref records, isFirst);
+                if (meter.EndsStep(width))
+                {
+                    yield return default;
+                }
+            }
+        }
+
+        if (!part.IsEmpty)
+        {
+            throw ValueReader.Damaged();
+        }
+    }
+
+    private static byte[] TakeBlock(ref ReadOnlyMemory<byte> part, ref ulong checksum)
+    {
+        ReadOnlySpan<byte> bytes = part.Span;
+        int length = bytes.Length >= ShardRecordWriter.HeaderBytes ? BinaryPrimitives.ReadInt32LittleEndian(bytes) : -1;
+        if (length is < 0 or > BlockBytesMax || length > bytes.Length - ShardRecordWriter.HeaderBytes)
+        {
+            throw ValueReader.Damaged();
+        }
+
+        ReadOnlySpan<byte> block = bytes.Slice(ShardRecordWriter.HeaderBytes, length);
+        checksum = MurmurHash.Of64(block, checksum);
+        part = part[(ShardRecordWriter.HeaderBytes + length)..];
+        return checksum == BinaryPrimitives.ReadUInt64LittleEndian(bytes[sizeof(int)..]) ? block.ToArray() : throw ValueReader.Damaged();
+    }
+}

@@ -1,0 +1,121 @@
+using System.Globalization;
+using System.Text.Unicode;
+using AkkaKv.Keyspace.Geo;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>Validates single field values of hashes and JSON documents, and adds them to <see cref="Values"/>. When a method returns false, <see cref="Reason"/> says why.</summary>
+internal sealed class FieldValueValidator(DocumentValues values)
+{
+    /// <summary>
+    /// The most bytes that one document may contribute to an index, because a write indexes it synchronously. A string counts
+    /// <see cref="TermCollector.ValueGap"/> more than its length, which keeps positions below <see cref="TermOccurrence.PositionMax"/>.
+    /// </summary>
+    public const int BytesMax = 32_000_000;
+
+    private const int PointLengthMax = 128;
+
+    // The buffer for a failure's reason, large enough for two of the largest doubles written in full.
+    private readonly byte[] _reason = new byte[2 * IndexingFailures.TextLengthMax];
+    private int _reasonLength;
+    private long _bytes;
+
+    public DocumentValues Values => values;
+
+    public ReadOnlySpan<byte> Reason => _reason.AsSpan(0, _reasonLength);
+
+    public void Reset()
+    {
+        values.Reset();
+        _bytes = 0;
+    }
+
+    /// <summary>Validates a hash field's value or a JSON string, and adds it to the values to index.</summary>
+    public bool TryAdd(FieldDefinition field, ReadOnlySpan<byte> text)
+    {
+        if (field is NumericField)
+        {
+            return DoubleReader.TryParse(text, out double number) ? TryAdd(field, number) : FailForNumber(text);
+        }
+
+        if (field is VectorField vector && text.Length != vector.VectorBytes)
+        {
+            Utf8.TryWrite(_reason, $"Could not add vector with blob size {text.Length} (expected size {vector.VectorBytes})", out _reasonLength);
+            return false;
+        }
+
+        if (!TryCharge(text.Length + TermCollector.ValueGap + 1L))
+        {
+            return false;
+        }
+
+        switch (field)
+        {
+            case GeoField:
+                return TryAddPoint(field, text);
+            case VectorField:
+                text.CopyTo(values.AddVector((VectorField)field));
+                break;
+            case { IsNotIndexed: false }:
+                values.AddText(field, text);
+                break;
+        }
+
+        return true;
+    }
+
+    public bool TryAdd(FieldDefinition field, double number)
+    {
+        values.AddNumber(field, number);
+        return TryCharge(sizeof(double));
+    }
+
+    public bool TryCharge(long bytes) => (_bytes += bytes) <= BytesMax || Fail("The indexed values are larger than 32 MB"u8);
+
+    /// <summary>Records why a value cannot be indexed, and returns false.</summary>
+    public bool Fail(ReadOnlySpan<byte> reason)
+    {
+        reason.CopyTo(_reason);
+        _reasonLength = reason.Length;
+        return false;
+    }
+
+    /// <summary>Records a wrong vector length as the reason and returns false.</summary>
+    public bool FailForVectorLength(VectorField field, int count)
+    {
+        Utf8.TryWrite(_reason, $"Invalid vector length. Expected {field.Dimensions}, got {count}", out _reasonLength);
+        return false;
+    }
+
+    private bool FailForNumber(ReadOnlySpan<byte> text)
+    {
+        ReadOnlySpan<byte> shown = text[..Math.Min(text.Length, IndexingFailures.TextLengthMax / 2)];
+        Utf8.TryWrite(_reason, $"Invalid numeric value: '{shown}'", out _reasonLength);
+        return false;
+    }
+
+    private bool TryAddPoint(FieldDefinition field, ReadOnlySpan<byte> text)
+    {
+        if (text.Length > PointLengthMax)
+        {
+            return Fail("Geo string cannot be longer than 128 bytes"u8);
+        }
+
+        int separator = text.IndexOfAny((byte)',', (byte)' ');
+        if (separator < 0 || !DoubleReader.TryParseLimit(text[..separator], out double longitude)
+            || !DoubleReader.TryParseLimit(text[(separator + 1)..], out double latitude))
+        {
+            return Fail("Invalid geo string"u8);
+        }
+
+        if (Math.Abs(longitude) > GeoCell.LongitudeMax || Math.Abs(latitude) > GeoCell.LatitudeMax)
+        {
+            Utf8.TryWrite(_reason, CultureInfo.InvariantCulture, $"Invalid geo coordinates: {longitude:F6}, {latitude:F6}", out _reasonLength);
+            return false;
+        }
+
+        return TryAdd(field, GeoCellCovering.CellOf(new GeoPoint(longitude, latitude), GeoCell.MaxStep).Bits);
+    }
+}

@@ -1,0 +1,76 @@
+using AkkaKv.Search.Indexes;
+
+namespace AkkaKv.Search.Matching.Conditions;
+
+/// <summary>
+/// Finds the alternatives of a long disjunction that a document can match, by the document's terms. A query for thousands of ids would otherwise test each of
+/// its candidates against all of them.
+/// </summary>
+internal sealed class OrBranchTermIndex
+{
+    /// <summary>The minimum number of OR alternatives worth indexing; fewer are tested one by one.</summary>
+    public const int AlternativesMin = 16;
+
+    private const int UnitsPerTerm = 3;
+
+    // For each term name, the last link (counted from 1) in the chain of OR alternatives that need the term.
+    private readonly Dictionary<byte[], int>.AlternateLookup<ReadOnlySpan<byte>> _chains;
+    private readonly List<(int Alternative, int Previous)> _links = [];
+    private readonly List<int> _withoutTerms = [];
+    private readonly List<int> _possible = [];
+
+    public OrBranchTermIndex(Condition[] alternatives)
+    {
+        var chains = new Dictionary<byte[], int>(alternatives.Length, new NameComparer());
+        _chains = chains.GetAlternateLookup<ReadOnlySpan<byte>>();
+        for (int i = 0; i < alternatives.Length; i++)
+        {
+            if (alternatives[i].NeededTerms is not { } names)
+            {
+                _withoutTerms.Add(i);
+                continue;
+            }
+
+            foreach (byte[] name in names)
+            {
+                _links.Add((i, chains.GetValueOrDefault(name)));
+                chains[name] = _links.Count;
+            }
+        }
+    }
+
+    /// <summary>The positions of the OR alternatives that the document can match, ascending; null if the document has so many terms that testing all is cheaper.</summary>
+    public List<int>? FindPossible(MatchContext context)
+    {
+        ReadOnlySpan<ulong> rest = context.Record.Occurrences;
+        if (rest.Length > _links.Count)
+        {
+            return null;
+        }
+
+        _possible.Clear();
+        _possible.AddRange(_withoutTerms);
+        for (; !rest.IsEmpty; rest = rest[TermOccurrence.OfFirstTerm(rest).Length..])
+        {
+            context.Spend(UnitsPerTerm);
+            _chains.TryGetValue(context.Terms.NameOf(TermOccurrence.TermOf(rest[0])), out int link);
+            for (; link > 0; link = _links[link - 1].Previous)
+            {
+                _possible.Add(_links[link - 1].Alternative);
+            }
+        }
+
+        _possible.Sort();
+        int distinct = 0;
+        for (int i = 0; i < _possible.Count; i++)
+        {
+            if (i == 0 || _possible[i] != _possible[i - 1])
+            {
+                _possible[distinct++] = _possible[i];
+            }
+        }
+
+        _possible.RemoveRange(distinct, _possible.Count - distinct);
+        return _possible;
+    }
+}

@@ -1,0 +1,152 @@
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Matching;
+
+namespace AkkaKv.Search.Searching;
+
+/// <summary>Finds one page of a result in one index: it counts all matches, keeps the best, and loads only those of the page.</summary>
+/// <remarks>
+/// A document may change between its match and its load. It is then matched again, and leaves the result if it fails. A few spare candidates fill such gaps.
+/// If they do not suffice, as when workers delete the head of a queue, the search starts over.
+/// </remarks>
+internal sealed class ResultPageSearch
+{
+    /// <summary>Candidates that are kept beyond the end of the page.</summary>
+    public const int Spares = 16;
+
+    /// <summary>The maximum number of searches for one result page; after that, a short page is returned.</summary>
+    public const int AttemptsMax = 3;
+
+    private const int StepMicroseconds = 100;
+
+    private readonly StepMeter _meter = new();
+    private readonly SearchPlan _plan;
+    private readonly SearchIndex _index;
+    private readonly QueryScope _scope;
+    private readonly QueryMemory.QueryMemoryReservation _memory;
+    private readonly ResultOrder _order;
+    private readonly RowLoader _loader;
+
+    public ResultPageSearch(SearchPlan plan, SearchIndex index, QueryScope scope, QueryMemory.QueryMemoryReservation memory)
+    {
+        (_plan, _index, _scope, _memory) = (plan, index, scope, memory);
+        _order = new ResultOrder(plan, _meter);
+        _loader = new RowLoader(plan, index, scope.NowMs, _meter);
+    }
+
+    /// <summary>The number of all matches.</summary>
+    public long Total { get; private set; }
+
+    /// <summary>The rows of the requested page, in result order.</summary>
+    public List<ResultRow> Rows { get; } = [];
+
+    public IEnumerable<WorkStep> Run(int offset, int count)
+    {
+        for (int attempt = 1; attempt <= AttemptsMax; attempt++)
+        {
+            Total = 0;
+            Rows.Clear();
+            _memory.Clear();
+            using var matcher = new QueryMatcher(_index, _plan.Query, _scope, _plan.Scorer);
+            var candidates = new Stack<SearchCandidate>();
+            foreach (WorkStep step in count == 0 ? matcher.Run(CountMatch) : Choose(matcher, offset, count, candidates))
+            {
+                yield return step;
+            }
+
+            long matches = Total;
+            foreach (WorkStep step in Load(matcher, candidates, count))
+            {
+                yield return step;
+            }
+
+            // KNN ends at k, so further documents may match although none was seen.
+            bool hasMore = Total > offset + Rows.Count || (Total < matches && matches == _plan.Query.Nearest?.Count);
+            if (Rows.Count == count || !hasMore)
+            {
+                yield break;
+            }
+        }
+    }
+
+    private bool CountMatch(Match match)
+    {
+        Total++;
+        return true;
+    }
+
+    private IEnumerable<WorkStep> Choose(QueryMatcher matcher, int offset, int count, Stack<SearchCandidate> candidates)
+    {
+        var best = new BestMatches((int)Math.Min((long)offset + count + Spares, int.MaxValue), _order, _memory);
+        return matcher.Run(Offer).Concat(best.MoveTo(candidates, offset, _meter));
+
+        bool Offer(Match match)
+        {
+            Total++;
+            ResultSortKey rank = _loader.RankOf(match);
+            if (best.Admits(rank))
+            {
+                best.Add(rank, match, _index.Documents.VersionOf(match.Document));
+                _meter.AddBytes(rank.Key.Length + rank.Text.Length);
+            }
+
+            if (_meter.EndsStep(0))
+            {
+                matcher.Charge(StepMicroseconds);
+            }
+
+            return true;
+        }
+    }
+
+    private IEnumerable<WorkStep> Load(QueryMatcher matcher, Stack<SearchCandidate> candidates, int count)
+    {
+        long bytes = 0;
+        bool hasChanges = false;
+
+        // A row that has fallen back in the order may now belong behind the page, so one more candidate competes with it.
+        int fallen = 0;
+        while (Rows.Count - fallen < count && candidates.TryPop(out SearchCandidate candidate))
+        {
+            (ResultRow row, Match match, uint version) = candidate;
+            bool isChanged = _index.Documents.VersionOf(match.Document) != version;
+            bool isMatch = !isChanged || matcher.Recheck(match.Document, out match);
+            if (isMatch && isChanged)
+            {
+                row = ResultRow.CopyOf(_loader.RankOf(match));
+                hasChanges = true;
+            }
+
+            if (isMatch && _loader.TryLoad(row, match))
+            {
+                bytes += row.Bytes;
+                SearchLimits.CheckResultBytes(bytes);
+                _memory.Add(row.Bytes);
+                Rows.Add(row);
+                fallen += isChanged && _order.Compare(row, candidate.Row) > 0 ? 1 : 0;
+            }
+            else
+            {
+                Total--;
+            }
+
+            // The cost of rechecking a changed document is unknown, so a recheck ends the step.
+            if (_meter.EndsStep() || isChanged)
+            {
+                yield return default;
+            }
+        }
+
+        if (hasChanges)
+        {
+            foreach (WorkStep step in SlicedSort.Sort(Rows, _order.Compare, _meter))
+            {
+                yield return step;
+            }
+
+            int kept = Math.Min(count, Rows.Count);
+            Rows.RemoveRange(kept, Rows.Count - kept);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Search.Vectors;
+
+/// <summary>Keeps frequently duplicated vectors, such as placeholders for missing embeddings, in groups outside the graph. In the graph the duplicates would use up their neighbourhood's links and trap a walk. A search compares its query with one copy per group.</summary>
+internal sealed unsafe class DuplicateVectorGroups(NativeHeap heap)
+{
+    /// <summary>The number of identical vectors in the graph at which further copies go into a separate group.</summary>
+    public const int LinkedMax = 4;
+
+    // The maximum number of duplicate-vector groups, each of which costs every search one comparison.
+    private const int GroupsMax = 64;
+
+    // The groups of identical vectors. A node's id is its position in its group, and a group's index never changes.
+    private readonly List<(byte[] Vector, NodeTable Nodes)> _groups = [];
+
+    public int Count { get; private set; }
+
+    public int GroupCount => _groups.Count;
+
+    public int CountOf(int group) => _groups[group].Nodes.Count;
+
+    /// <summary>The document at a position of a group; negative if there is none. While the index changes, a copy only moves to a lower position.</summary>
+    public int DocumentAt(int group, int position) => position < CountOf(group) ? VectorIndex.DocumentOf(_groups[group].Nodes[position]) : -1;
+
+    /// <summary>Starts a group for a vector that has none, if there is room or an empty group to give up.</summary>
+    public void Open(ReadOnlySpan<byte> vector)
+    {
+        if (_groups.Count < GroupsMax)
+        {
+            _groups.Add((vector.ToArray(), new NodeTable(heap)));
+        }
+        else if (_groups.FindIndex(static group => group.Nodes.Count == 0) is >= 0 and var empty)
+        {
+            vector.CopyTo(_groups[empty].Vector);
+        }
+    }
+
+    /// <summary>Adds a node to its vector's duplicate group, if there is one, and gives the node a new id. If memory runs out, nothing changes.</summary>
+    public bool TryAdd(GraphNode* node, ReadOnlySpan<byte> vector)
+    {
+        foreach (var (common, nodes) in _groups)
+        {
+            if (!vector.SequenceEqual(common))
+            {
+                continue;
+            }
+
+            nodes.Reserve(nodes.Count);
+            node->Id = nodes.Count;
+            nodes.Put(node->Id, node);
+            Count++;
+            return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Removes a node from its duplicate group. Returns false if the node is in no group.</summary>
+    public bool TryRemove(GraphNode* node)
+    {
+        foreach (var (_, nodes) in _groups)
+        {
+            if (nodes[node->Id] != node)
+            {
+                continue;
+            }
+
+            nodes.FillGapOf(node);
+            Count--;
+            return true;
+        }
+
+        return false;
+    }
+}

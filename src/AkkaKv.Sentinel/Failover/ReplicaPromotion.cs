@@ -1,0 +1,255 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>The states that make one replica the master: select_slave, send_slaveof_noone, wait_promotion.</summary>
+internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachine failover)
+{
+    private string _askedProcess = "";
+    private long? _masterGoneSince;
+
+    /// <summary>How long the chosen replica may take to become the master.</summary>
+    public long TimeoutMs => Math.Min(monitor.Timings.PromotionTimeoutMs, monitor.Settings.FailoverTimeoutMs);
+
+    /// <summary>The next time at which the promotion must advance even without an input.</summary>
+    public long NextDeadline
+    {
+        get
+        {
+            var end = failover.StateSince + TimeoutMs;
+            if (!failover.IsCoordinated)
+            {
+                return end;
+            }
+
+            return failover.State == FailoverState.SendReplicaOfNoOne
+                ? failover.StateSince + monitor.Timings.HandoverNoticeMs
+                : Math.Min(end, monitor.Now + monitor.Timings.HandoverPollMs);
+        }
+    }
+
+    /// <summary>The deadline while a replica is being chosen. After the wait for the replicas' offsets, only the wait for the cluster id remains.</summary>
+    public long SelectionDeadline =>
+        failover.StateSince + monitor.Timings.SelectionWaitMs is var end && end > monitor.Now ? end : monitor.Now + monitor.Timings.HandoverPollMs;
+
+    /// <summary>Chooses the replica once every candidate has reported its offset since the failover started, or the wait has timed out.</summary>
+    public void Select()
+    {
+        var ranked = ReplicaSelection.Rank(monitor);
+        var fresh = ranked.FindAll(replica => ReplicaSelection.IsFresh(replica, failover.StartedAt));
+        var isWaiting = monitor.Now - failover.StateSince < monitor.Timings.SelectionWaitMs;
+        var unheard = monitor.Instances.Where(IsUnheard).ToList();
+        if (isWaiting && unheard.Count > 0)
+        {
+            foreach (var instance in unheard)
+            {
+                instance.Link.RequestInfoSoon();
+            }
+
+            return;
+        }
+        var chosen = ranked.Count > 0 ? ranked[0] : null;
+        // Prefer an intact replica with a stale report to one whose data may differ.
+        if (fresh.Count > 0 && (chosen is { MayDiffer: true } || !fresh[0].MayDiffer))
+        {
+            chosen = fresh[0];
+        }
+
+        // A coordinated handover needs no quorum check: the master waits until its successor has caught up.
+        if (QuorumReplicaSelection.IsNeeded(monitor) && !failover.IsCoordinated)
+        {
+            var best = QuorumReplicaSelection.Choose(monitor, failover.StartedAt, out var problem);
+            if (best is null)
+            {
+                monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"No replica of '{monitor.Settings.Name}' is promoted: {problem}"));
+            }
+
+            if (best is WatchedMaster { ReportedRole: InstanceRole.Replica } master)
+            {
+                RoleChangeCommands.BecomeMaster(master.Link);
+            }
+
+            chosen = best as WatchedReplica;
+        }
+
+        if (chosen is null)
+        {
+            failover.Abort("-failover-abort-no-good-slave", forWantOfReplica: true);
+            return;
+        }
+        if (WaitsForClusterId(chosen))
+        {
+            foreach (var instance in monitor.Instances.Where(instance => !instance.Link.SharesClusterId))
+            {
+                PollInfo(instance.Link);
+            }
+
+            return;
+        }
+        monitor.Event(EventLevel.Warning, "+selected-slave", chosen.Details);
+        chosen.IsPromoted = true;
+        failover.Promoted = chosen;
+        failover.Clock.SelectedAt = monitor.Now;
+        failover.Enter(FailoverState.SendReplicaOfNoOne);
+        monitor.Event(EventLevel.Notice, failover.IsCoordinated ? "+failover-state-send-failover" : "+failover-state-send-slaveof-noone", chosen.Details);
+        if (failover.IsCoordinated)
+        {
+            monitor.Outbox.Add(new AnnounceHandover(monitor.Settings.Name));
+        }
+    }
+
+    /// <summary>Orders the promotion; a chosen replica that is lost meanwhile ends this failover, and the next one chooses another.</summary>
+    public void Order()
+    {
+        var promoted = Chosen();
+        var addressee = failover.IsCoordinated ? monitor.Master.Link : promoted.Link;
+        if (!addressee.IsUp)
+        {
+            AbortIfLost(promoted);
+            return;
+        }
+        if (failover.IsCoordinated)
+        {
+            if (monitor.Now - failover.StateSince < monitor.Timings.HandoverNoticeMs || !KnowsMasterProcess())
+            {
+                return;
+            }
+
+            if (promoted.ReportedRole == InstanceRole.Master && monitor.Master.ReportedRole == InstanceRole.Master)
+            {
+                // The replica took over from an earlier master process at this address, and lacks the current process's writes.
+                failover.Abort("-failover-abort-no-good-slave", forWantOfReplica: true);
+                return;
+            }
+            (_askedProcess, _masterGoneSince) = (monitor.Master.RunId, null);
+            RoleChangeCommands.HandOver(addressee, promoted.Address, monitor.Timings.HandoverPauseMaxMs);
+        }
+        else if (promoted is { ReportedRole: InstanceRole.Master, PushesStatus: true })
+        {
+            RoleChangeCommands.RemainMaster(addressee);
+        }
+        else
+        {
+            RoleChangeCommands.BecomeMaster(addressee);
+        }
+        monitor.Event(EventLevel.Notice, "+failover-state-wait-promotion", promoted.Details);
+        failover.Enter(FailoverState.WaitPromotion);
+    }
+
+    /// <summary>Waits until the replica says that it is a master; see <see cref="Succeeded"/>.</summary>
+    public void Await()
+    {
+        var promoted = Chosen();
+        if (failover.IsCoordinated)
+        {
+            if (promoted.ReportedRole == InstanceRole.Master && HasMasterGivenUp())
+            {
+                Succeeded();
+                return;
+            }
+
+            PollInfo(promoted.Link);
+            PollInfo(monitor.Master.Link);
+            if (IsMasterGone())
+            {
+                failover.Abort("-failover-abort-master-gone");
+                return;
+            }
+        }
+
+        AbortIfLost(promoted);
+    }
+
+    /// <summary>Completes the promotion. The new configuration takes effect with the epoch of the election, so every sentinel that sees it adopts it.</summary>
+    public void Succeeded()
+    {
+        var promoted = Chosen();
+        monitor.ConfigEpoch = failover.Epoch;
+        monitor.NewMaster = promoted;
+        failover.Clock.PromotedAt = monitor.Now;
+        failover.Enter(FailoverState.ReconfigureReplicas);
+        monitor.Persist();
+        monitor.Event(EventLevel.Warning, "+promoted-slave", promoted.Details);
+        monitor.CrashIfSimulated(2);
+        monitor.RunClientReconfigScript(isLeader: true, monitor.Master.Address, promoted.Address);
+        monitor.Event(EventLevel.Warning, "+failover-state-reconf-slaves", monitor.Master.Details);
+        monitor.Announce(promoted.Address);
+        // A node that pushes its status also disconnects its own clients, after it has answered them.
+        if (monitor.Master is { Link.IsUp: true, ReportedRole: InstanceRole.Replica, StatusAt: null })
+        {
+            RoleChangeCommands.DisconnectClients(monitor.Master.Link);
+        }
+    }
+
+    /// <summary>Whether the choice of a replica still waits for this instance's INFO. With a quorum the choice also waits for a live master.</summary>
+    private bool IsUnheard(WatchedInstance instance) => instance.Link.IsUp
+        && !(instance.RefreshAskedAt >= failover.StartedAt)
+        && (instance is WatchedReplica ? !instance.IsDown : QuorumReplicaSelection.IsNeeded(monitor) && !IsMasterDispensable);
+
+    /// <summary>Whether the choice of a replica need not wait for a silent master, which may be frozen but still accept connections. Once the quorum is established, any majority of the members is enough.</summary>
+    private bool IsMasterDispensable => monitor.Master.Link.IsSilent && monitor.MasterEpoch.IsEstablished;
+
+    /// <summary>
+    /// A handover fails if only some of the three processes know the cluster id, so a user's request waits while the id is being created or propagated. A
+    /// master that requests a handover retries by itself.
+    /// </summary>
+    private bool WaitsForClusterId(WatchedReplica chosen)
+    {
+        if (!failover.IsCoordinated || failover.IsAskedByMaster || monitor.Master.IsDown || monitor.Now - failover.StateSince >= TimeoutMs)
+        {
+            return false;
+        }
+
+        var isAboutToCome = monitor.Identity.ClusterId == ClusterIds.Pending
+            && monitor.Now - monitor.StartedAt < monitor.Timings.FirstContactMs
+            && monitor.LiveVotingPeers + 1 >= monitor.Voters.Count;
+        return isAboutToCome || (monitor.Identity.ClusterId.Length > 0 && !(monitor.Master.Link.SharesClusterId && chosen.Link.SharesClusterId));
+    }
+
+    private WatchedReplica Chosen() =>
+        failover.Promoted ?? throw new InvalidOperationException($"No replica is chosen in state {failover.State.Name()}.");
+
+    private void PollInfo(InstanceLink link)
+    {
+        if (monitor.Now - (link.InfoRequestedAt ?? 0) >= monitor.Timings.HandoverPollMs)
+        {
+            link.RequestInfoSoon();
+        }
+    }
+
+    /// <summary>
+    /// Whether INFO has identified the process behind the current connection to the master. It may have restarted since the replica was chosen.
+    /// </summary>
+    private bool KnowsMasterProcess() => monitor.Master.Link.InfoAnswerAskedAt >= monitor.Master.Link.UpSince;
+
+    /// <summary>
+    /// Whether the process that got the handover command is now a replica, or is gone. If it is still a master, the chosen replica took over from an earlier
+    /// process and lacks this one's writes.
+    /// </summary>
+    private bool HasMasterGivenUp() =>
+        monitor.Master.ReportedRole == InstanceRole.Replica || monitor.Master.IsDown || monitor.Master.RunId != _askedProcess;
+
+    /// <summary>
+    /// Whether the process that was to hand over has exited, and its successor did not take over in time. Then the restarted master continues, or an election
+    /// follows.
+    /// </summary>
+    private bool IsMasterGone()
+    {
+        var hasRestarted = _askedProcess.Length > 0 && monitor.Master.RunId != _askedProcess;
+        if (!monitor.Master.IsObjectivelyDown && !hasRestarted)
+        {
+            return false;
+        }
+
+        _masterGoneSince ??= monitor.Now;
+        return monitor.Now - _masterGoneSince >= monitor.Timings.HandoverGraceMs;
+    }
+
+    private void AbortIfLost(WatchedReplica promoted)
+    {
+        if (promoted.IsDown || monitor.Now - failover.StateSince >= TimeoutMs)
+        {
+            failover.Abort("-failover-abort-slave-timeout");
+        }
+    }
+}

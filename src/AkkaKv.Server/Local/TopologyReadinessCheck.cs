@@ -1,0 +1,102 @@
+using System.Net.Sockets;
+using AkkaKv.Actors.Remoting;
+using AkkaKv.Network.Tls;
+using AkkaKv.Protocol;
+using AkkaKv.Server.Administration;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Server.Local;
+
+/// <summary>Asks the processes over RESP whether the topology is complete: links up, sentinels agreed, router forwarding.</summary>
+internal static class TopologyReadinessCheck
+{
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>Extra timeout per master, because the work of sentinels and the router grows with their number.</summary>
+    private static readonly TimeSpan TimeoutPerMaster = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>True if the process does what the plan expects of it. Never throws for a process that does not answer yet.</summary>
+    public static Task<bool> IsReadyAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) =>
+        AskAsync(process, plan, cancel, async (client, deadline) => process.Role switch
+    {
+        LocalRole.Router => (await client.CallAsync(deadline, "DBSIZE").ConfigureAwait(false)).Kind == RespKind.Integer,
+        LocalRole.Sentinel => await IsSentinelReadyAsync(client, plan, deadline).ConfigureAwait(false),
+        _ => await IsDataNodeReadyAsync(client, plan, deadline).ConfigureAwait(false),
+    });
+
+    /// <summary>True if the process has finished the part of its start that does not need all data nodes.</summary>
+    public static Task<bool> HasJoinedAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) =>
+        AskAsync(process, plan, cancel, (client, deadline) =>
+        process.Role is LocalRole.Router or LocalRole.Sentinel ? Task.FromResult(true) : KnowsShardsAsync(client, plan, deadline));
+
+    /// <summary>The role that the process currently reports; null if it does not answer.</summary>
+    public static async Task<string?> RoleAsync(HostPort address, TlsContext? tls, CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(ProbeTimeout);
+        try
+        {
+            using RespClient client = await RespClient.ConnectAsync(address, tls, deadline.Token).ConfigureAwait(false);
+            RespValue role = await client.CallAsync(deadline.Token, "ROLE").ConfigureAwait(false);
+            return role.Items.Count > 0 ? role[0].Text : null;
+        }
+        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private static async Task<bool> AskAsync(
+        PlannedProcess process, LocalPlan plan, CancellationToken cancel, Func<RespClient, CancellationToken, Task<bool>> ask)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(ProbeTimeout + (plan.MasterNames.Count * TimeoutPerMaster));
+        try
+        {
+            using RespClient client = await RespClient.ConnectAsync(process.Address, plan.Tls, deadline.Token).ConfigureAwait(false);
+            if (plan.Passwords.GetValueOrDefault(process.Address) is { Length: > 0 } password)
+            {
+                await client.CallAsync(deadline.Token, "AUTH", password).ConfigureAwait(false);
+            }
+
+            return await ask(client, deadline.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
+        {
+            cancel.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+
+    private static async Task<bool> KnowsShardsAsync(RespClient client, LocalPlan plan, CancellationToken cancel) =>
+        plan.MasterNames.Count == 1 || !(await client.CallAsync(cancel, "CLUSTER", "SLOTS").ConfigureAwait(false)).IsError;
+
+    private static async Task<bool> IsDataNodeReadyAsync(RespClient client, LocalPlan plan, CancellationToken cancel)
+    {
+        Dictionary<string, string> info = (await client.CallAsync(cancel, "INFO", "replication").ConfigureAwait(false)).InfoFields();
+        if (!await KnowsShardsAsync(client, plan, cancel).ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        // A topology that is started again with its old state may have another master than the plan's.
+        return info.GetValueOrDefault("role") == "master"
+            ? info.GetValueOrDefault("connected_slaves") == plan.Replicas.ToString(null, null)
+            : info.GetValueOrDefault("master_link_status") == "up";
+    }
+
+    private static async Task<bool> IsSentinelReadyAsync(RespClient client, LocalPlan plan, CancellationToken cancel)
+    {
+        foreach (string master in plan.MasterNames)
+        {
+            RespValue quorum = await client.CallAsync(cancel, "SENTINEL", "CKQUORUM", master).ConfigureAwait(false);
+            RespValue replicas = await client.CallAsync(cancel, "SENTINEL", "REPLICAS", master).ConfigureAwait(false);
+            RespValue others = await client.CallAsync(cancel, "SENTINEL", "SENTINELS", master).ConfigureAwait(false);
+            if (quorum.IsError || replicas.Items.Count != plan.Replicas || others.Items.Count != plan.Sentinels.Count() - 1)
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,129 @@
+namespace AkkaKv.Slots;
+
+/// <summary>
+/// Decides whether a data node that is shutting down may stop, and what must happen first: its shard's slots move away, or spares replace its nodes.
+/// </summary>
+internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+{
+    private readonly Dictionary<string, long> _emptied = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _relieved = new(StringComparer.Ordinal);
+
+    /// <inheritdoc cref="ShardAssigner.IsEmptied"/>
+    public bool IsEmptied(string shardName, long now) => _emptied.TryGetValue(shardName, out var at) && now - at < ShardAssignmentTimeouts.SilenceMaxMs;
+
+    /// <summary>Whether a shard's leaving nodes are being replaced by spares without the usual delay.</summary>
+    public bool IsBeingReplaced(string shardName, long now) => _relieved.TryGetValue(shardName, out var at) && now - at < ShardAssignmentTimeouts.SilenceMaxMs;
+
+    /// <summary>Answers a data node's request to stop; see <see cref="ShardAssigner.MayLeave"/>.</summary>
+    public LeaveVerdict? Decide(ShardNode node, string shardName, long waitedMs, ClusterView view, bool isNewCluster, long now)
+    {
+        var since = roster.HearLeaving(node, now);
+        if (IsEmptied(shardName, now))
+        {
+            _emptied[shardName] = now;
+        }
+
+        if (waitedMs < times.StaggerMs || !times.IsWarm(now))
+        {
+            return LeaveVerdict.Stay;
+        }
+
+        if (view.Map is null)
+        {
+            return isNewCluster ? LeaveVerdict.Go : null;
+        }
+
+        if (view.Find(shardName) is not { } shard)
+        {
+            return view.HasOrAwaitsSlots(shardName) ? null : LeaveVerdict.Go;
+        }
+
+        if (!view.HasOrAwaitsSlots(shard.Name) || roster.IsSurplus(node, shard, now))
+        {
+            return LeaveVerdict.GoAndRelease;
+        }
+
+        // Wait for the other nodes of the shard to ask: if they leave too, the shard needs every node until its slots have moved. The node may have waited long
+        // before this sentinel first heard from it.
+        if (waitedMs < times.StaggerMs + ShardAssignmentTimeouts.GatherMs || now - since < ShardAssignmentTimeouts.GatherMs)
+        {
+            return LeaveVerdict.Stay;
+        }
+
+        if (!roster.KnowsMembers(shard.Name, now))
+        {
+            return LeaveVerdict.Stay;
+        }
+
+        if (!roster.KeepsWorking(shard, now))
+        {
+            return repair.IsRefilling(shard.Name, now) ? LeaveVerdict.Stay : DecideForStoppingShard(node, shard, view, now);
+        }
+
+        var complete = roster.Staying(shard, now).Where(one => roster.IsUpToDate(one, shard, since, now) && !roster.MayLackWrites(one, shard, now));
+        return roster.IsMajority(shard, complete) ? LeaveVerdict.Go : LeaveVerdict.Stay;
+    }
+
+    private LeaveVerdict DecideForStoppingShard(ShardNode node, Shard shard, ClusterView view, long now)
+    {
+        if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && roster.KeepsWorking(other, now))
+            && !MergesIntoAnother(shard, view, now))
+        {
+            if (!HasReplacement(shard, view, now))
+            {
+                return MayTakeOverLater(shard, view, now) ? LeaveVerdict.Stay : LetGoWithSlots(node, shard);
+            }
+
+            _relieved[shard.Name] = now;
+            return LeaveVerdict.Stay;
+        }
+
+        if (!IsEmptied(shard.Name, now))
+        {
+            effects.Log($"The nodes of {shard.Name} are told to stop: its slots go to other shards");
+        }
+
+        _emptied[shard.Name] = now;
+        return LeaveVerdict.Stay;
+    }
+
+    /// <summary>
+    /// Handles the case that no shard keeps a majority, but the remaining nodes together form one. The first shard by name then takes the slots while its
+    /// leaving nodes wait, and the other shards' nodes become the spares that replace them.
+    /// </summary>
+    private bool MergesIntoAnother(Shard shard, ClusterView view, long now)
+    {
+        var working = view.Shards.Where(one => roster.Staying(one, now).Any() && roster.IsMajority(one, one.Nodes.Where(node => !node.IsDown))).ToList();
+        return working.Exists(one => one.Name == shard.Name)
+            && working.Sum(one => roster.Staying(one, now).Count()) > roster.NodesPerShard / 2
+            && working.Exists(other => string.CompareOrdinal(other.Name, shard.Name) < 0 && view.HasOrAwaitsSlots(other.Name) && !IsEmptied(other.Name, now));
+    }
+
+    /// <summary>Lets a node stop although its shard has slots, because the whole cluster seems to be stopping. This is logged, so that an operator who only meant to remove this node learns that it is still needed.</summary>
+    private LeaveVerdict LetGoWithSlots(ShardNode node, Shard shard)
+    {
+        effects.Log($"{node} may stop, but {shard.Name} keeps its slots, because no other shard keeps running. Start the node again to serve them");
+        return LeaveVerdict.Go;
+    }
+
+    /// <summary>
+    /// Whether another shard may still take over this shard's slots: one of its nodes or a spare reserved for it keeps running, or its nodes are down without
+    /// having been stopped. If no data node at all keeps running, the whole cluster is stopping.
+    /// </summary>
+    private bool MayTakeOverLater(Shard shard, ClusterView view, long now)
+    {
+        var running = roster.Nodes.Where(node => node.Value.IsAlive(now) && !roster.WasToldToStop(node.Key)).Select(node => node.Value.ShardName).ToList();
+        return running.Exists(name => name != shard.Name)
+            || (running.Count > 0
+                && view.Shards.Any(other => other.Name != shard.Name && roster.IsMajority(other, other.Nodes.Where(node => !roster.WasToldToStop(node)))));
+    }
+
+    /// <summary>
+    /// Whether a replacement exists: a spare, a node that was just assigned, or a node of the shard that is still catching up and not yet a quorum member.
+    /// </summary>
+    private bool HasReplacement(Shard shard, ClusterView view, long now) =>
+        roster.Nodes.Any(
+            node => node.Value.ShardName.Length == 0 && !roster.IsLeaving(node.Key, now) && (node.Value.IsAlive(now) || node.Value.IsRestarting(now))
+            && (roster.FindShardOfMember(node.Key, view, effects) ?? shard).Name == shard.Name)
+        || (roster.QuorumMembers.TryGetValue(shard.Name, out var counting) && roster.Staying(shard, now).Any(node => !counting.Contains(node.ToString())));
+}

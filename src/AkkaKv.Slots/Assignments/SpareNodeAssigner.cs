@@ -1,0 +1,165 @@
+namespace AkkaKv.Slots;
+
+/// <summary>Assigns spare nodes to shards: back to the shard whose quorum lists them, to a shard that lacks a node, or to a new shard.</summary>
+internal sealed class SpareNodeAssigner(
+    NodeRoster roster, NodeStopPolicy leaving, UnneededNodeReleaser release, ZoneRepair repair, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+{
+    /// <summary>How long spares of one zone wait for spares of other zones before they form a shard together.</summary>
+    private const long OtherZonesMs = 5_000;
+
+    private readonly Dictionary<string, long> _incompleteSince = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _names = new(StringComparer.Ordinal);
+
+    /// <summary>Marks a shard name as used, so that no new shard gets it.</summary>
+    public void Reserve(string shardName) => _names.Add(shardName);
+
+    /// <summary>How long a shard has lacked a node; null: it lacks none.</summary>
+    public long? IncompleteForMs(string shardName, long now) => _incompleteSince.TryGetValue(shardName, out var since) ? now - since : null;
+
+    /// <summary>Assigns the next spares, if there is a shard for them.</summary>
+    public void Tick(ClusterView view, long now)
+    {
+        var incomplete = FindIncomplete(view, now);
+        var spares = roster.Nodes.Where(node => IsWaiting(node.Value, now) && !roster.IsLeaving(node.Key, now) && repair.DestinationOf(node.Key) is null)
+            .Select(node => node.Key).ToList();
+        if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewcomers(incomplete, spares, view, now)) is not { } placement)
+        {
+            return;
+        }
+
+        effects.Log($"{string.Join(", ", placement.Newcomers)} are assigned to {placement.ShardName}");
+        Reserve(placement.ShardName);
+        _incompleteSince.Remove(placement.ShardName);
+        foreach (var newcomer in placement.Newcomers)
+        {
+            effects.Assign(newcomer, placement.ShardName, placement.Nodes);
+            roster.NoteAssigned(newcomer, now);
+        }
+    }
+
+    /// <summary>
+    /// Finds a shard with slots whose members this sentinel does not know, after a restart or a loss of state. Any spare may be one of them, and the shard
+    /// cannot replace a majority that was assigned elsewhere. So the spares are left to a better informed sentinel, or wait until an operator removes the
+    /// shard.
+    /// </summary>
+    public string? FindUnknown(ClusterView view, long now) => view.Map?.Shards.FirstOrDefault(name =>
+        view.HasOrAwaitsSlots(name) && !effects.IsRemoved(name) && !(effects.IsWatched(name) && roster.KnowsMembers(name, now)));
+
+    /// <summary>The shards that are due for another node, each with its remaining replicas.</summary>
+    private List<Shard> FindIncomplete(ClusterView view, long now)
+    {
+        var incomplete = new List<Shard>();
+        foreach (var shard in view.Shards)
+        {
+            var isRelieved = leaving.IsBeingReplaced(shard.Name, now);
+            var alive = shard.Replicas.Where(node => !node.IsDown && !(isRelieved && roster.IsLeaving(node, now))).ToList();
+            if (isRelieved && alive.Count + (roster.IsLeaving(shard.Master, now) ? 0 : 1) < roster.NodesPerShard)
+            {
+                incomplete.Add(shard with { Replicas = alive });
+            }
+            else if (shard.Master.IsDown || alive.Count + 1 >= roster.NodesPerShard || release.IsEnding(shard.Name) || leaving.IsEmptied(shard.Name, now))
+            {
+                _incompleteSince.Remove(shard.Name);
+            }
+            else if (!_incompleteSince.TryAdd(shard.Name, now) && now - _incompleteSince[shard.Name] >= times.ReplaceAfterMs + times.StaggerMs)
+            {
+                incomplete.Add(shard with { Replicas = alive });
+            }
+        }
+
+        return incomplete;
+    }
+
+    /// <summary>
+    /// Returns a quorum member that comes back with an empty disk to its shard. This happens at once if the shard lacks a majority: only a serving master can
+    /// change the members, so no other node could help. The master also returns at once: it answers at its old address, so its shard does not appear to lack a
+    /// node.
+    /// </summary>
+    private SpareNodePlacement? PlanReturn(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
+    {
+        foreach (var spare in spares)
+        {
+            if (FindShardOfMember(spare, view) is not { } shard)
+            {
+                continue;
+            }
+
+            // If no node has the shard's files, empty nodes recreate it only on an operator's order.
+            var present = roster.PresentIn(shard.Name, now);
+            if (present.Count == 0 || (roster.IsMajority(shard, present) && spare.Id != shard.Master.Id && !incomplete.Exists(one => one.Name == shard.Name)))
+            {
+                continue;
+            }
+
+            var members = shard.Nodes.Concat(roster.Nodes.Keys).Where(node => roster.QuorumMembers[shard.Name].Contains(node.ToString()));
+            return new SpareNodePlacement(shard.Name, [.. members.Prepend(shard.Master).Select(node => node with { IsDown = false }).Distinct()], [spare]);
+        }
+
+        return null;
+    }
+
+    private SpareNodePlacement? PlanNewcomers(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
+    {
+        if (spares.Count == 0 || FindUnknown(view, now) is not null)
+        {
+            return null;
+        }
+
+        var names = _names.Concat(effects.RememberedNames).Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
+        var free = spares.Where(spare => FindShardOfMember(spare, view) is null && !IsNamedAsMaster(spare, view) && !MayBeMember(spare, view));
+        if (NodePlacement.Plan(incomplete, [.. free], roster.NodesPerShard, names, node => roster.Locate(node).Zone) is not { } placement)
+        {
+            return null;
+        }
+
+        if (placement.Newcomers.Count < placement.Nodes.Count)
+        {
+            return placement with { Nodes = NodesForNewcomer(placement) };
+        }
+
+        if (AwaitsOtherZones(placement.Nodes, now))
+        {
+            return null;
+        }
+
+        return FindGivenUp(view) is { } givenUp ? placement with { ShardName = givenUp } : placement;
+    }
+
+    /// <summary>Whether spares should wait for nodes of other zones before they form a shard. Nodes that are started together do not arrive at the same moment, and a short wait costs less than a zone repair.</summary>
+    private bool AwaitsOtherZones(IReadOnlyList<ShardNode> founders, long now) =>
+        CountZones(founders) < founders.Count && CountZones(roster.Nodes.Keys) > 1
+            && founders.Any(node => now - roster.Nodes[node].Since < OtherZonesMs + times.StaggerMs);
+
+    private int CountZones(IEnumerable<ShardNode> nodes) => nodes.DistinctBy(node => roster.Locate(node).Zone).Count();
+
+    private Shard? FindShardOfMember(ShardNode spare, ClusterView view) => roster.FindShardOfMember(spare, view, effects);
+
+    /// <summary>Whether a spare may be a member of a quorum whose members this sentinel has not learned since it started.</summary>
+    private bool MayBeMember(ShardNode spare, ClusterView view) => roster.Nodes.Values.Any(node =>
+        node.ConfiguredMembers.Contains(spare.ToString()) && !roster.QuorumMembers.ContainsKey(node.ShardName) && view.HasOrAwaitsSlots(node.ShardName)
+            && effects.IsWatched(node.ShardName));
+
+    /// <summary>
+    /// A master that has lost its disk joins no other shard until it is replaced, because its shard's clients and replicas are still sent to its address.
+    /// </summary>
+    private bool IsNamedAsMaster(ShardNode spare, ClusterView view) =>
+        view.Shards.Any(shard => shard.Master.Id == spare.Id && view.HasOrAwaitsSlots(shard.Name) && effects.IsWatched(shard.Name));
+
+    /// <summary>The node list sent to a new node: the master, other nodes up to the shard size with quorum members first, and the new node itself.</summary>
+    private List<ShardNode> NodesForNewcomer(SpareNodePlacement placement)
+    {
+        var counting = roster.QuorumMembers.GetValueOrDefault(placement.ShardName, []);
+        var others = placement.Nodes.Skip(1).SkipLast(1).OrderBy(node => counting.Contains(node.ToString()) ? 0 : 1)
+            .Take(Math.Max(0, roster.NodesPerShard - 2));
+        return [placement.Nodes[0], .. others, placement.Nodes[^1]];
+    }
+
+    /// <summary>
+    /// Finds a shard with slots that an operator has removed. A shard whose nodes still announce it is skipped, because it will be watched again.
+    /// </summary>
+    private string? FindGivenUp(ClusterView view) => view.Map?.Shards.FirstOrDefault(name =>
+        effects.IsRemoved(name) && view.Map.RangesOf(name).Count > 0 && !roster.Nodes.Values.Any(node => node.ShardName == name));
+
+    private bool IsWaiting(AnnouncedNode node, long now) =>
+        node.ShardName.Length == 0 && node.IsAlive(now) && now - node.Since >= ShardAssignmentTimeouts.GatherMs + times.StaggerMs && !node.IsRestarting(now);
+}

@@ -1,0 +1,94 @@
+namespace AkkaKv.Slots;
+
+/// <summary>Ends shards that have no slots and will get none, and releases nodes that no shard needs, so that they can be reassigned.</summary>
+internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+{
+    /// <summary>A shard without slots for this long is ended, and its nodes are released.</summary>
+    private const long EmptyMaxMs = 15_000;
+
+    private readonly Dictionary<ShardNode, long> _surplusSince = [];
+    private readonly Dictionary<string, long> _emptySince = new(StringComparer.Ordinal);
+
+    /// <summary>Whether a shard will end unless it gets slots.</summary>
+    public bool IsEnding(string shardName) => _emptySince.ContainsKey(shardName);
+
+    /// <summary>Forgets a node that has disappeared.</summary>
+    public void Forget(ShardNode node) => _surplusSince.Remove(node);
+
+    /// <summary>Ends the empty shards and releases the surplus nodes that are due.</summary>
+    public void Tick(ClusterView view, long now)
+    {
+        foreach (var shard in view.Shards)
+        {
+            EndIfEmpty(shard, view, now);
+        }
+
+        FreeNodes(view, now);
+    }
+
+    private void EndIfEmpty(Shard shard, ClusterView view, long now)
+    {
+        // A new shard has never been in the slot map.
+        var isNew = view.Map?.Shards.Contains(shard.Name) != true;
+        var left = roster.PresentIn(shard.Name, now);
+        if (view.HasOrAwaitsSlots(shard.Name) || (isNew && left.Count > 0 && MayBegin(shard, view, now)))
+        {
+            _emptySince.Remove(shard.Name);
+            return;
+        }
+
+        _emptySince.TryAdd(shard.Name, now);
+        var isLate = now - _emptySince[shard.Name] >= EmptyMaxMs + times.StaggerMs;
+
+        // Stop watching a master that has moved to another shard, or this shard's monitor would interfere there.
+        if ((left.Count == 0 && (isLate || (!isNew && times.IsWarm(now)))) || roster.IsMasterElsewhere(shard, now))
+        {
+            effects.Log($"{shard.Name} has no slots and no nodes any more, and is forgotten");
+            _emptySince.Remove(shard.Name);
+            roster.ForgetShard(shard.Name);
+            effects.End(shard.Name);
+        }
+        else if (isLate)
+        {
+            foreach (var node in left)
+            {
+                effects.Assign(node, "", []);
+            }
+        }
+    }
+
+    /// <summary>
+    /// A cluster's first shards may take long to load their files. A later shard has no data, so its nodes are released if they cannot serve.
+    /// </summary>
+    private bool MayBegin(Shard shard, ClusterView view, long now) =>
+        view.Map is null ? roster.KeepsWorking(shard, now) && !roster.IsMasterElsewhere(shard, now) : roster.CanServe(shard, now);
+
+    private void FreeNodes(ClusterView view, long now)
+    {
+        foreach (var (node, heard) in roster.Nodes)
+        {
+            var isSurplus = view.Find(heard.ShardName) is { } shard && roster.IsSurplus(node, shard, now) && repair.DestinationOf(node) != shard.Name;
+            if (!isSurplus)
+            {
+                _surplusSince.Remove(node);
+            }
+
+            var isLate = isSurplus && !_surplusSince.TryAdd(node, now) && now - _surplusSince[node] >= times.ReplaceAfterMs + times.StaggerMs;
+
+            // A node that has been silent may have been reassigned meanwhile, and must not lose that assignment.
+            if (heard.IsFresh(now) && (isLate || ShardAssigner.IsOver(heard.ShardName, view) || IsStranded(heard, view, now)))
+            {
+                effects.Assign(node, "", []);
+            }
+        }
+    }
+
+    /// <summary>Whether a node is assigned to a shard that never started, because the intended master was reassigned or lost.</summary>
+    private bool IsStranded(AnnouncedNode node, ClusterView view, long now) =>
+        node.ShardName.Length > 0 && now - node.Since >= EmptyMaxMs + times.StaggerMs && !effects.IsWatched(node.ShardName)
+        && (!view.HasOrAwaitsSlots(node.ShardName) || WasBeingRecreated(node.ShardName, now));
+
+    /// <summary>Whether an operator has removed the shard, and all its replacement nodes started empty and have had no contact with a master.</summary>
+    private bool WasBeingRecreated(string shardName, long now) =>
+        effects.IsRemoved(shardName) && roster.PresentIn(shardName, now).TrueForAll(node => roster.Nodes[node].ConfiguredMembers.Count > 0);
+}

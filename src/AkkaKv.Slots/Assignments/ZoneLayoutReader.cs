@@ -1,0 +1,64 @@
+namespace AkkaKv.Slots;
+
+/// <summary>Builds a <see cref="ZoneLayout"/> from the nodes' reports, and decides whether nodes are healthy enough for a repair.</summary>
+internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+{
+    private Dictionary<ShardNode, long> _downSince = [];
+
+    /// <summary>Builds the current zone layout; null while a member is down, stopping or on an earlier release, or a shard is unknown.</summary>
+    public ZoneLayout? Read(ClusterView view, long now)
+    {
+        _downSince = view.Shards.SelectMany(shard => shard.Replicas).Where(node => node.IsDown).Distinct()
+            .ToDictionary(node => node, node => _downSince.GetValueOrDefault(node, now));
+        if (!view.IsComplete || !times.IsWarm(now))
+        {
+            return null;
+        }
+
+        var present = roster.Nodes
+            .Where(node => (node.Value.IsAlive(now) || node.Value.IsRestarting(now)) && roster.ConditionOf(node.Key) is not null)
+            .OrderBy(node => node.Key.Host, StringComparer.Ordinal).ThenBy(node => node.Key.Port)
+            .ToLookup(node => node.Value.ShardName, node => node.Key);
+        var shards = new List<ShardWithZones>();
+        var free = present[""].ToList();
+        foreach (var shard in view.Shards)
+        {
+            if (FindMembers(shard, present[shard.Name], now) is not { } members)
+            {
+                return null;
+            }
+
+            shards.Add(new ShardWithZones(shard.Name, [.. members.Select(roster.Locate)], roster.QuorumMembers.ContainsKey(shard.Name)));
+            free.AddRange(present[shard.Name].Except(members));
+        }
+
+        return new ZoneLayout(shards, [.. free.Where(node => CanTakePart(node) && !roster.WasToldToStop(node))
+            .Select(node => new NonMemberNode(roster.Locate(node), roster.Nodes[node].ShardName))]);
+    }
+
+    /// <summary>Whether a node follows its shard's master, has every write that it confirmed, and has the latest member list.</summary>
+    public bool IsInStep(ShardNode node, Shard shard, long now) =>
+        roster.ConditionOf(node) is { } condition && condition.Source == shard.Master && shard.Nodes.Contains(node) && !roster.MayLackWrites(node, shard, now)
+        && condition.Members.SequenceEqual(roster.QuorumMembers.GetValueOrDefault(shard.Name, []));
+
+    private List<ShardNode>? FindMembers(Shard shard, IEnumerable<ShardNode> present, long now)
+    {
+        if (!present.Contains(shard.Master) || !effects.IsWatched(shard.Name) || !roster.KnowsMembers(shard.Name, now))
+        {
+            return null;
+        }
+
+        // After a handover, the master may not be a quorum member yet.
+        var counting = roster.QuorumMembers.GetValueOrDefault(shard.Name);
+        List<ShardNode> members = [shard.Master, .. present.Where(node => node != shard.Master && counting?.Contains(node.ToString()) != false)];
+        var isAnyAway = counting is null
+            ? shard.Replicas.Any(node => node.IsDown ? now - _downSince[node] < times.ReplaceAfterMs : !roster.Nodes.ContainsKey(node))
+            : counting.Except(shard.Nodes.Intersect(members).Select(node => node.ToString())).Any();
+
+        // A member of a shard that has lent a replica waits for the repair before it stops.
+        var leavingMax = members.Count < roster.NodesPerShard ? 1 : 0;
+        return isAnyAway || members.Count(node => roster.IsLeaving(node, now)) > leavingMax || !members.TrueForAll(CanTakePart) ? null : members;
+    }
+
+    private bool CanTakePart(ShardNode node) => roster.ConditionOf(node) is { Zone: not null };
+}

@@ -1,0 +1,106 @@
+namespace AkkaKv.Slots;
+
+/// <summary>A fraction of one shard's slots or load that is to move to another shard.</summary>
+/// <param name="From">The overloaded source shard.</param>
+/// <param name="To">The underloaded target shard.</param>
+/// <param name="Fraction">The fraction of the source to move, above 0; 1 means everything.</param>
+public sealed record RebalanceMove(string From, string To, double Fraction)
+{
+    /// <summary>The weights of the load that the fraction refers to; null if it refers to the number of slots.</summary>
+    public LoadWeights? Weights { get; init; }
+}
+
+/// <summary>
+/// Plans the moves that rebalance a cluster: all slots from leaving shards, a share to new shards, and then enough to even out memory and commands, if the load
+/// is high enough to be worth a move. Otherwise slot counts are left to the operator, and an emptied shard stays empty.
+/// </summary>
+public static class RebalancePlanner
+{
+    /// <summary>
+    /// The fraction by which a shard may exceed the average. A move brings it down to the average, so that a small change does not trigger another move.
+    /// </summary>
+    public const double Tolerance = 0.25;
+
+    private const long BytesMin = 256L * 1024 * 1024;
+    private const long CommandsPerSecondMin = 20_000;
+
+    /// <summary>Plans the next rebalancing move; null if none is needed or a move is already running.</summary>
+    /// <param name="map">The cluster's current slot map.</param>
+    /// <param name="loads">The loads of all shards that can have slots.</param>
+    /// <param name="newcomers">The new shards that have not received their share of the slots yet.</param>
+    public static RebalanceMove? Plan(SlotMap map, IReadOnlyList<ShardLoad> loads, IReadOnlySet<string> newcomers)
+    {
+        var staying = loads.Where(load => !load.Leaves).ToList();
+        if (map.Moves.Count > 0 || staying.Count == 0)
+        {
+            return null;
+        }
+
+        if (loads.FirstOrDefault(load => load.Leaves && SlotsOf(map, load) > 0) is { } leaving)
+        {
+            return PlanLeaving(map, leaving, staying);
+        }
+
+        var all = new ShardLoad("", loads.Sum(load => load.Bytes), loads.Sum(load => load.CommandsPerSecond));
+        var hasLoad = all.Bytes >= BytesMin || all.CommandsPerSecond >= CommandsPerSecondMin;
+        staying.RemoveAll(load => load.IsIndivisible);
+        if (staying.Exists(load => newcomers.Contains(load.ShardName)))
+        {
+            return PlanEven([.. staying.Select(load => ShareOf(load, map, all, withSlots: true))], newcomers);
+        }
+
+        return hasLoad
+            ? PlanEven([.. staying.Where(load => SlotsOf(map, load) > 0).Select(load => ShareOf(load, map, all, withSlots: false))], newcomers)
+            : null;
+    }
+
+    /// <summary>Whether a new shard has received its share of the slots.</summary>
+    public static bool HasItsShare(SlotMap map, string shardName, int shardCount) =>
+        map.RangesOf(shardName).Sum(range => range.Count) >= (1 - Tolerance) * KeySlot.Count / shardCount;
+
+    /// <summary>
+    /// Moves slots to the shard with the fewest, filling it to about the average unless all are near it. No small remainder is left, because a shard that
+    /// returns meanwhile would keep only that.
+    /// </summary>
+    private static RebalanceMove PlanLeaving(SlotMap map, ShardLoad leaving, List<ShardLoad> staying)
+    {
+        var least = staying.MinBy(load => SlotsOf(map, load))!;
+        var room = (KeySlot.Count / staying.Count) + 1 - SlotsOf(map, least);
+        return new RebalanceMove(
+            leaving.ShardName, least.ShardName, Math.Min(1, (double)room / SlotsOf(map, leaving)) is var part and > 0.05 and < 0.8 ? part : 1);
+    }
+
+    private static RebalanceMove? PlanEven(List<(ShardLoad Load, double Share, LoadWeights? Weights)> shards, IReadOnlySet<string> newcomers)
+    {
+        if (shards.Count < 2)
+        {
+            return null;
+        }
+
+        var average = shards.Average(shard => shard.Share);
+        var most = shards.MaxBy(shard => shard.Share);
+        var candidates = shards.Where(shard => newcomers.Count == 0 || newcomers.Contains(shard.Load.ShardName)).DefaultIfEmpty(most).ToList();
+        var least = candidates.MinBy(shard => shard.Share);
+        var isUneven = least.Share < average * (1 - Tolerance) || (newcomers.Count == 0 && most.Share > average * (1 + Tolerance));
+
+        // Neither the source nor the target shard may end up on the other side of the average load.
+        var amount = Math.Min(most.Share - average, average - least.Share);
+        return isUneven && amount > 0
+            ? new RebalanceMove(most.Load.ShardName, least.Load.ShardName, Math.Min(amount / most.Share, 0.99)) { Weights = most.Weights }
+            : null;
+    }
+
+    private static int SlotsOf(SlotMap map, ShardLoad load) => map.RangesOf(load.ShardName).Sum(range => range.Count);
+
+    /// <summary>A shard's fraction of the cluster's total load, from 0 to 1, and the weights of its components.</summary>
+    private static (ShardLoad Load, double Share, LoadWeights? Weights) ShareOf(ShardLoad load, SlotMap map, ShardLoad all, bool withSlots)
+    {
+        var (withBytes, withCommands) = (all.Bytes >= BytesMin, all.CommandsPerSecond >= CommandsPerSecondMin);
+        var slots = withSlots ? (double)SlotsOf(map, load) / KeySlot.Count : 0;
+        var bytes = withBytes ? (double)load.Bytes / all.Bytes : 0;
+        var commands = withCommands ? (double)load.CommandsPerSecond / all.CommandsPerSecond : 0;
+        var sum = slots + bytes + commands;
+        var kinds = (withSlots ? 1 : 0) + (withBytes ? 1 : 0) + (withCommands ? 1 : 0);
+        return (load, sum / kinds, bytes + commands > 0 ? new LoadWeights(slots / sum, bytes / sum, commands / sum) : null);
+    }
+}

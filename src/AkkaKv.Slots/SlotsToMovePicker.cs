@@ -1,0 +1,52 @@
+namespace AkkaKv.Slots;
+
+/// <summary>
+/// Picks the slots that a shard moves away when it must shed a fraction of its load. It takes the highest slots, so that the map keeps few ranges.
+/// </summary>
+public static class SlotsToMovePicker
+{
+    /// <summary>The most load that may move, as a multiple of the requested fraction. At twice that fraction, the target would become the overloaded shard and move the slots back.</summary>
+    private const double ExcessMax = 1.25;
+
+    /// <summary>The smallest fraction of a shard's load that is worth a move, unless the request itself is small.</summary>
+    private const double GainMin = 0.05;
+
+    /// <summary>Picks slots that hold at least the requested fraction. One slot stays, unless everything is to move.</summary>
+    /// <param name="owned">The shard's slots, in ascending order.</param>
+    /// <param name="partOf">Gives a slot's fraction of the shard's total load.</param>
+    /// <param name="fraction">The fraction of the shard's load that is to move.</param>
+    public static IReadOnlyList<SlotRange> AtLeast(IReadOnlyList<int> owned, Func<int, double> partOf, double fraction) =>
+        fraction >= 1 ? Join(owned) : Join(Take(owned, partOf, fraction, double.PositiveInfinity));
+
+    /// <summary>
+    /// Picks slots that hold about the requested fraction, skipping any that alone hold too much, such as the slot of a hot key. Empty if the rest are not
+    /// worth a move.
+    /// </summary>
+    /// <inheritdoc cref="AtLeast"/>
+    public static IReadOnlyList<SlotRange> About(IReadOnlyList<int> owned, Func<int, double> partOf, double fraction)
+    {
+        var chosen = Take(owned, partOf, fraction, fraction * ExcessMax);
+        return chosen.Sum(partOf) >= Math.Min(fraction / 2, GainMin) ? Join(chosen) : [];
+    }
+
+    private static List<int> Take(IReadOnlyList<int> owned, Func<int, double> partOf, double fraction, double max)
+    {
+        var chosen = new List<int>();
+        double sum = 0;
+        for (var i = owned.Count - 1; i > 0 && sum < fraction; i--)
+        {
+            var part = partOf(owned[i]);
+            if (sum + part > max)
+            {
+                continue;
+            }
+
+            sum += part;
+            chosen.Add(owned[i]);
+        }
+
+        return chosen;
+    }
+
+    private static List<SlotRange> Join(IEnumerable<int> slots) => SlotRange.Join(slots.Select(slot => new SlotRange(slot, slot)));
+}

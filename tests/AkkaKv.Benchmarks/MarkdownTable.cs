@@ -1,0 +1,18 @@
+namespace AkkaKv.Benchmarks;
+
+/// <summary>Prints Markdown tables.</summary>
+internal static class MarkdownTable
+{
+    /// <summary>Begins a table after an empty line.</summary>
+    public static void Header(params string[] titles)
+    {
+        Console.WriteLine();
+        Row(titles);
+        Console.WriteLine($"|{string.Concat(titles.Select(_ => "---|"))}");
+    }
+
+    public static void Row(params string[] cells) => Console.WriteLine($"| {string.Join(" | ", cells)} |");
+
+    /// <summary>A figure without more decimals than a measurement can support.</summary>
+    public static string Number(double value) => double.IsNaN(value) ? "–" : value.ToString(value < 100 ? "N1" : "N0");
+}

@@ -1,0 +1,40 @@
+using AkkaKv.Benchmarks.SideBySide;
+
+namespace AkkaKv.Benchmarks.Rates;
+
+/// <summary>One round on one server. The processor time is that of all its threads for one request; loads are shares of one processor.</summary>
+internal sealed record RoundMeasurement(double Seconds, double Rate, double ProcessorMicroseconds, double GeneratorLoad, double P50Ms, double P99Ms, double MaxMs)
+{
+    public double ServerLoad => ProcessorMicroseconds * Rate / 1e6;
+}
+
+/// <summary>All rounds of one case on one server.</summary>
+internal sealed record ServerMeasurements(ComparedServer Server, List<RoundMeasurement> Rounds)
+{
+    /// <summary>The processor load at which a server counts as saturated. Below it, the server has waited for requests.</summary>
+    public const double Saturated = 0.9;
+
+    /// <summary>Whether the load generator or the machine limited the rate, and not the server.</summary>
+    public bool IsStarved => Median(sample => sample.ServerLoad) < Saturated;
+
+    public double Median(Func<RoundMeasurement, double> figure) => Estimate.Of(Rounds.Select(figure)).Median;
+}
+
+/// <summary>One test at one pipeline depth, on all servers that took part.</summary>
+internal sealed record ThroughputCaseResult(RateTest Test, int Pipeline, ServerMeasurements[] Series)
+{
+    /// <summary>AkkaKv's rate divided by that of the fastest server in the given role; null if no such server took part.</summary>
+    public Estimate? RateOver(ComparisonRole side) => Over(On(side).MaxBy(series => series.Median(sample => sample.Rate)), sample => sample.Rate);
+
+    /// <summary>AkkaKv's processor time divided by that of the cheapest server in the given role.</summary>
+    public Estimate? ProcessorOver(ComparisonRole side) => CostOver(side, sample => sample.ProcessorMicroseconds);
+
+    /// <summary>AkkaKv's cost divided by that of the cheapest server in the given role. The medians choose that server: the best of each round would count noise in its favour.</summary>
+    public Estimate? CostOver(ComparisonRole side, Func<RoundMeasurement, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
+
+    public IEnumerable<ServerMeasurements> On(ComparisonRole side) => Series.Where(series => series.Server.Side == side);
+
+    private Estimate? Over(ServerMeasurements? other, Func<RoundMeasurement, double> figure) => other is not null && On(ComparisonRole.Ours).SingleOrDefault() is { } ours
+        ? Estimate.Of(ours.Rounds.Zip(other.Rounds, (mine, theirs) => figure(mine) / figure(theirs)))
+        : null;
+}

@@ -1,0 +1,39 @@
+namespace AkkaKv.EndToEnd.Tests.Differential;
+
+/// <summary>
+/// Redis 7.0 propagates some odd commands as they came, and we in a form that Redis 8 and Valkey execute too. This puts our forms into Redis's stream, so that
+/// the rest can be compared word for word. <see cref="Replication.PeerDataTests"/> checks their effect.
+/// </summary>
+internal static class PortableCommandRewriter
+{
+    public static List<Request> Of(List<Request> stream)
+    {
+        if (!stream.Exists(MayDiffer))
+        {
+            return stream;
+        }
+
+        using EngineUnderTest engine = new();
+        List<Request> result = [];
+        bool isInTransaction = false;
+        foreach (Request command in stream)
+        {
+            if (command.Name is "MULTI" or "EXEC")
+            {
+                isInTransaction = command.Name == "MULTI";
+                result.Add(command);
+                continue;
+            }
+
+            List<Request> ours = engine.Repeat(command);
+            ours.RemoveAll(own => own.Name == "SELECT" || (isInTransaction && own.Name is "MULTI" or "EXEC"));
+            result.AddRange(MayDiffer(command) && ours.Count > 0 ? ours : [command]);
+        }
+
+        return result;
+    }
+
+    private static bool MayDiffer(Request command) =>
+        command.Name is "SORT" or "XSETID" or "LREM" or "ZADD" or "ZINCRBY" or "ZUNIONSTORE" or "ZINTERSTORE" or "ZRANGESTORE"
+        or "ZREMRANGEBYSCORE" or "GEORADIUS" or "GEORADIUSBYMEMBER" or "GEOSEARCHSTORE";
+}

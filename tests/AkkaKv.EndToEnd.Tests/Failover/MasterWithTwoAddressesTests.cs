@@ -1,0 +1,29 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Failover;
+
+/// <summary>The sentinels know the master by another address than the one that it reports, as where it is declared by a host name.</summary>
+public sealed class MasterWithTwoAddressesTests
+{
+    private const int Failovers = 4;
+
+    [Fact]
+    public async Task Every_master_takes_writes_though_one_node_has_two_addresses()
+    {
+        // Another spelling of the nodes' loopback address, which no node reports. A host name could resolve to a different address on some machines.
+        using LocalCluster cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.sentinel.masters.mymaster.host=127.1"]);
+        using RespConnection client = await RespConnection.OpenAsync(cluster.RouterPort);
+        for (int round = 1; round <= Failovers; round++)
+        {
+            int old = await cluster.MasterPortAsync();
+            await Eventually.TrueAsync("two replicas", async () => await RespConnection.InfoAsync(old, "replication", "connected_slaves") == "2");
+            int successor = await PlannedFailover.RunAsync(cluster.SentinelPorts[0], "mymaster");
+            await Eventually.TrueAsync(
+                "the old master as a replica", async () => await RespConnection.InfoAsync(successor, "replication", "connected_slaves") == "2");
+            await Eventually.TrueAsync("a write", async () => (await client.CallAsync("SET", "round", $"{round}")).Text == "OK");
+        }
+
+        await Eventually.TrueAsync("every node listed once", async () =>
+            (await RespConnection.OnceAsync(cluster.SentinelPorts[0], "SENTINEL", "REPLICAS", "mymaster")).Items.Count == 2);
+    }
+}

@@ -1,0 +1,49 @@
+using System.Globalization;
+using AkkaKv.Proof.Histories;
+
+namespace AkkaKv.Proof.Checkers;
+
+/// <summary>
+/// Checks that a counter ends between the number of certain and of possible increments, and that no two increments return the same value under one master.
+/// </summary>
+public static class CounterTotalsChecker
+{
+    private const string Check = "counters";
+
+    /// <summary>Checks one counter's final value and replies against its increments.</summary>
+    /// <param name="key">The counter's key.</param>
+    /// <param name="history">The operations on the counter; all but increments are ignored.</param>
+    /// <param name="final">The counter's final value; 0 if it does not exist.</param>
+    /// <param name="allowed">The failover windows in which acknowledged increments may be lost.</param>
+    public static IReadOnlyList<Violation> Violations(string key, IEnumerable<Operation> history, long final, IReadOnlyList<FailoverWindow> allowed)
+    {
+        var violations = new List<Violation>();
+        Operation[] increments = [.. history.Where(operation => operation.Kind == OperationKind.Increment)];
+        long certain = increments.Count(one => one.Outcome == OperationOutcome.Acknowledged && !IsWithin(one, allowed));
+        long possible = increments.Count(one => one.Outcome != OperationOutcome.Refused);
+        if (final < certain)
+        {
+            violations.Add(new Violation(Check, key, $"is {final}; {certain} increments were acknowledged while nothing may be lost"));
+        }
+
+        if (final > possible)
+        {
+            violations.Add(new Violation(Check, key, $"is {final}; only {possible} increments can have been done"));
+        }
+
+        var answered = new HashSet<(int Reign, long Value)>();
+        foreach (Operation one in increments.Where(one => one.Outcome == OperationOutcome.Acknowledged && !IsWithin(one, allowed)))
+        {
+            // Increments separated by a failover may return the same value, because the new master may lack the earlier one.
+            int reign = allowed.Count(disturbance => disturbance.ToUs < one.InvokedUs);
+            if (!answered.Add((reign, long.Parse(one.Value!, CultureInfo.InvariantCulture))))
+            {
+                violations.Add(new Violation(Check, key, $"two increments of the same master were answered {one.Value}"));
+            }
+        }
+        return violations;
+    }
+
+    private static bool IsWithin(Operation operation, IReadOnlyList<FailoverWindow> disturbances) =>
+        disturbances.Any(disturbance => disturbance.Touches(operation.InvokedUs, operation.CompletedUs));
+}

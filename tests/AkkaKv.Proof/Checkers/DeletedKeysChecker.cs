@@ -1,0 +1,47 @@
+using AkkaKv.Proof.Histories;
+
+namespace AkkaKv.Proof.Checkers;
+
+/// <summary>
+/// A key that was written once and deleted does not come back: neither a returning master nor a full resynchronisation may bring it. Only a deletion that
+/// was acknowledged while the master was replaced may be lost.
+/// </summary>
+public static class DeletedKeysChecker
+{
+    private const string Check = "deleted keys";
+
+    /// <summary>Checks keys that are each written once, before their deletion.</summary>
+    /// <param name="history">The recorded operations on the deleted keys.</param>
+    /// <param name="left">The checked keys that still exist at the end of the run.</param>
+    /// <param name="allowed">The failover windows in which acknowledged deletions may be lost.</param>
+    public static IReadOnlyList<Violation> Violations(IEnumerable<Operation> history, IReadOnlySet<string> left, IReadOnlyList<FailoverWindow> allowed)
+    {
+        var violations = new List<Violation>();
+        foreach (IGrouping<string, Operation> key in history.GroupBy(operation => operation.Key))
+        {
+            Operation? deletion = key.FirstOrDefault(operation => operation is { Kind: OperationKind.Delete, Outcome: OperationOutcome.Acknowledged });
+            if (deletion is null || allowed.Any(disturbance => disturbance.Touches(deletion.InvokedUs, deletion.CompletedUs)))
+            {
+                continue;
+            }
+
+            // A write whose fate was unknown may be done after the deletion; then the key is rightly there.
+            if (key.Any(operation => operation is { Kind: OperationKind.Write, Outcome: OperationOutcome.Unknown }))
+            {
+                continue;
+            }
+
+            if (left.Contains(key.Key))
+            {
+                violations.Add(new Violation(Check, key.Key, $"was deleted at {deletion.CompletedUs / 1000} ms and is there at the end"));
+            }
+
+            foreach (Operation read in key.Where(operation => operation is { Kind: OperationKind.Read, Outcome: OperationOutcome.Acknowledged, Value: not null }
+                && operation.InvokedUs > deletion.CompletedUs))
+            {
+                violations.Add(new Violation(Check, key.Key, $"was deleted at {deletion.CompletedUs / 1000} ms and read at {read.CompletedUs / 1000} ms"));
+            }
+        }
+        return violations;
+    }
+}

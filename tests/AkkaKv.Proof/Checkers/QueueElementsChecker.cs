@@ -1,0 +1,65 @@
+using AkkaKv.Proof.Histories;
+
+namespace AkkaKv.Proof.Checkers;
+
+/// <summary>
+/// Accounts for every element of a queue. Each is popped at most once, and an acknowledged element may only be missing if a pop got no reply.
+/// </summary>
+public static class QueueElementsChecker
+{
+    private const string Check = "queues";
+
+    /// <summary>Checks one queue's pushes and pops against its final content.</summary>
+    /// <param name="key">The queue's key.</param>
+    /// <param name="history">The recorded pushes and pops.</param>
+    /// <param name="left">The elements left in the queue at the end of the run.</param>
+    /// <param name="allowed">The failover windows in which acknowledged operations may be lost.</param>
+    public static IReadOnlyList<Violation> Violations(
+        string key, IEnumerable<Operation> history, IReadOnlyCollection<string> left, IReadOnlyList<FailoverWindow> allowed)
+    {
+        var violations = new List<Violation>();
+        Operation[] operations = [.. history];
+        Operation[] takings = [.. operations.Where(operation => operation is { Kind: OperationKind.Take, Outcome: OperationOutcome.Acknowledged, Value: not null })];
+        var added = operations.Where(operation => operation.Kind == OperationKind.Add && operation.Outcome != OperationOutcome.Refused)
+            .Select(add => add.Value!).ToHashSet();
+        var taken = new HashSet<string>();
+        foreach (Operation taking in takings)
+        {
+            string element = taking.Value!;
+            if (!added.Contains(element))
+            {
+                violations.Add(new Violation(Check, key, $"{element} was taken and never added"));
+            }
+
+            // A new master that lacks the pop may return the element again, or keep it.
+            bool mayReturn = MayBeLost(taking);
+            if (!taken.Add(element) && !mayReturn && !takings.Any(other => other.Value == element && MayBeLost(other)))
+            {
+                violations.Add(new Violation(Check, key, $"{element} was taken twice"));
+            }
+
+            if (!mayReturn && left.Contains(element))
+            {
+                violations.Add(new Violation(Check, key, $"{element} was taken and is there"));
+            }
+        }
+
+        int unheard = operations.Count(operation => operation is { Kind: OperationKind.Take, Outcome: OperationOutcome.Unknown });
+        string[] missing =
+        [
+            .. operations.Where(operation => operation is { Kind: OperationKind.Add, Outcome: OperationOutcome.Acknowledged } && !MayBeLost(operation))
+                .Select(add => add.Value!)
+                .Where(element => !taken.Contains(element) && !left.Contains(element)),
+        ];
+        if (missing.Length > unheard)
+        {
+            violations.Add(
+                new Violation(Check, key, $"{missing.Length} acknowledged elements are gone, of which unanswered clients can have taken {unheard}: "
+                    + $"{string.Join(", ", missing.Take(10))}"));
+        }
+
+        return violations;
+
+        bool MayBeLost(Operation operation) => allowed.Any(disturbance => disturbance.Touches(operation.InvokedUs, operation.CompletedUs));
+    }
+}

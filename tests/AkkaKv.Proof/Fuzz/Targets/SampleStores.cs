@@ -1,0 +1,126 @@
+using System.Buffers;
+using System.Text;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Lists;
+using AkkaKv.Keyspace.Values.Sets;
+using AkkaKv.Keyspace.Values.SortedSets;
+using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Persistence.Rdb;
+
+namespace AkkaKv.Proof.Fuzz.Targets;
+
+/// <summary>A store with a value of every type, small and large, as a source of well-formed bytes.</summary>
+internal static class SampleStores
+{
+    private const long FarAway = 1_900_000_000_000;
+
+    private static readonly RdbPreamble Preamble = new(
+        RdbPreamble.CompatibleVersion, 1_700_000_000, 1_000_000, new RdbReplicationPosition(0, new string('a', 40), 420));
+
+    /// <summary>Creates a store with random values of every type.</summary>
+    public static Store Store(Random random)
+    {
+        var store = new Store(16, hashSeed: 0x5EED);
+        Database database = store[0];
+        int size = random.Next(16) == 0 ? random.Next(130, 600) : random.Next(1, 8);
+        database.SetString(Bytes("string"), Text(random), random.Next(2) == 0 ? Database.NoExpiry : FarAway);
+        database.SetString(Bytes("number"), Bytes($"{random.Next()}"), Database.NoExpiry);
+        // One value after the other: an editor is only good until another value is made.
+        var list = database.CreateList(Bytes("list"));
+        for (int i = 0; i < size; i++)
+        {
+            list.PushLast(Text(random));
+        }
+
+        var set = database.CreateSet(Bytes("set"));
+        for (int i = 0; i < size; i++)
+        {
+            set.Add(Text(random));
+        }
+
+        var integers = database.CreateSet(Bytes("integers"));
+        for (int i = 0; i < size; i++)
+        {
+            integers.Add(Bytes($"{random.Next(-1000, 100_000)}"));
+        }
+
+        var hash = database.CreateHash(Bytes("hash"));
+        for (int i = 0; i < size; i++)
+        {
+            hash.Set(Text(random), Text(random));
+        }
+
+        var scores = database.CreateSortedSet(Bytes("zset"));
+        for (int i = 0; i < size; i++)
+        {
+            scores.Set(Text(random), (random.NextDouble() * 100) + 1);
+        }
+
+        AddStream(database, size, random);
+        return store;
+    }
+
+    private static void AddStream(Database database, int size, Random random)
+    {
+        var stream = database.CreateStream(Bytes("stream"));
+        for (int i = 0; i < size; i++)
+        {
+            stream.Add(new StreamId((ulong)(1000 + i), 0), new RandomStreamFields(random));
+        }
+
+        stream.Groups.TryCreate(Bytes("group"), new StreamId(1000, 0), 1, out var group);
+        var consumer = stream.Groups.CreateConsumer(group, Bytes("consumer"), FarAway);
+        stream.Groups.SetPending(group, consumer, new StreamId(1000, 0), FarAway, 2);
+    }
+
+    /// <summary>Serialises the store as an RDB file.</summary>
+    public static byte[] Rdb(Store store)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        using StoreSnapshot snapshot = store.TryBeginSnapshot()!;
+        var dump = new StoreDump(snapshot, output, Preamble);
+        while (!dump.Continue(1 << 20))
+        {
+            // Write the RDB slice by slice until it is complete.
+        }
+        return output.WrittenSpan.ToArray();
+    }
+
+    /// <summary>The payloads that DUMP gives for all keys of the store.</summary>
+    public static IReadOnlyList<byte[]> Payloads(Store store, bool compress)
+    {
+        var state = (Payloads: new List<byte[]>(), Compress: compress);
+        ulong cursor = 0;
+        do
+        {
+            cursor = store[0].Scan(cursor, ref state, static (ref (List<byte[]> Payloads, bool Compress) all, Entry entry) =>
+                all.Payloads.Add(DumpPayload.Create(entry, all.Compress).ToArray()));
+        }
+        while (cursor != 0);
+        return state.Payloads;
+    }
+
+    /// <summary>A short text, sometimes a long one that can be compressed.</summary>
+    private static byte[] Text(Random random) => random.Next(10) switch
+    {
+        0 => Bytes(new string((char)random.Next(32, 127), random.Next(30, 300))),
+        1 => Bytes($"{random.NextInt64(long.MinValue, long.MaxValue)}"),
+        2 => [],
+        _ => Bytes($"{(char)random.Next(97, 123)}{random.Next(10_000)}"),
+    };
+
+    private static byte[] Bytes(string text) => Encoding.Latin1.GetBytes(text);
+
+    private sealed class RandomStreamFields(Random random) : IStreamFields
+    {
+        private readonly byte[] _value = Text(random);
+
+        public int Count => 1;
+
+        public ReadOnlySpan<byte> Field(int index) => "field"u8;
+
+        public ReadOnlySpan<byte> Value(int index) => _value;
+    }
+}

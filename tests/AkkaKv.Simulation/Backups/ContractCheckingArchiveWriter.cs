@@ -1,0 +1,104 @@
+using System.Text;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+
+namespace AkkaKv.Simulation.Backups;
+
+/// <summary>An archive in memory that fails the recorder when it breaks the contract of <see cref="IArchiveWriter"/>.</summary>
+internal sealed class ContractCheckingArchiveWriter : IArchiveWriter
+{
+    public JobEventLoop? Loop { get; set; }
+
+    public List<RecordedChain> Chains { get; } = [];
+
+    public List<RestorePoint> Points { get; } = [];
+
+    public IReadOnlyList<BackupChain> Resumable => [.. Chains.Where(chain => chain.IsOpen).Select(chain => chain.Facts)];
+
+    public bool IsFull { get; set; }
+
+    /// <summary>While set, writes of base snapshots to the archive block.</summary>
+    public bool IsStalled { get; set; }
+
+    public IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset)
+    {
+        Chains.Add(new RecordedChain(this, new BackupChain($"{Chains.Count}", shard, offset, 0, new StreamPosition(replicationId, offset, 0), null, [])));
+        return Chains[^1];
+    }
+
+    public void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<DatabaseEvent> events)
+    {
+        var chain = FindOpen(chainId);
+        Assert.False(IsFull);
+        Assert.Equal(chain.Facts.End.Offset + commands.Length, end.Offset);
+        chain.Log.Append(Encoding.Latin1.GetString(commands));
+        chain.Facts = chain.Facts with { End = end, Events = [.. chain.Facts.Events, .. events] };
+    }
+
+    public void MarkReplacement(string chainId, string formerChainId)
+    {
+        var (next, former) = (FindOpen(chainId), FindOpen(formerChainId).Facts);
+        Assert.InRange(next.Facts.BaseOffset, former.BaseOffset, former.End.Offset);
+        next.Facts = next.Facts with { Replaces = formerChainId };
+    }
+
+    public void AddPoint(RestorePoint point)
+    {
+        Assert.True(Points.Count == 0 || Points[^1].TimeMs < point.TimeMs);
+        Assert.True(new SlotSet(point.Shards.SelectMany(shard => shard.Slots.Ranges)).IsAll);
+        Assert.Equal(SlotSet.All.Count, point.Shards.Sum(shard => shard.Slots.Count));
+        foreach (var shard in point.Shards)
+        {
+            Assert.InRange(shard.Offset, FindOpen(shard.ChainId).Facts.BaseOffset, FindOpen(shard.ChainId).Facts.End.Offset);
+        }
+
+        Points.Add(point);
+    }
+
+    public void EndChain(string chainId) => FindOpen(chainId).IsOpen = false;
+
+    public Task FlushAsync(CancellationToken stop) => Task.CompletedTask;
+
+    /// <summary>Counts the occurrences of a text in the recorded logs, up to a restore point.</summary>
+    public int Count(RestorePoint point, string text) => point.Shards.Sum(shard =>
+    {
+        var chain = Chains.Single(known => known.ChainId == shard.ChainId);
+        return chain.Log.ToString(0, (int)(shard.Offset - chain.Facts.BaseOffset)).AsSpan().Count(text);
+    });
+
+    public bool HasLogged(string text) => Chains.Exists(chain => chain.Log.ToString().Contains(text, StringComparison.Ordinal));
+
+    private RecordedChain FindOpen(string chainId) => Chains.Single(chain => chain.ChainId == chainId && chain.IsOpen);
+
+    public sealed class RecordedChain(ContractCheckingArchiveWriter archive, BackupChain facts) : IBaseSnapshotWriter
+    {
+        public BackupChain Facts { get; set; } = facts;
+
+        public StringBuilder Log { get; } = new();
+
+        /// <summary>The chain's base is complete, and the chain has not been ended.</summary>
+        public bool IsOpen { get; set; }
+
+        public string ChainId => Facts.Id;
+
+        public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop)
+        {
+            while (archive.IsStalled)
+            {
+                await archive.Loop!.DelayAsync(100, stop);
+            }
+
+            Facts = Facts with { BaseBytes = Facts.BaseBytes + bytes.Length };
+        }
+
+        public Task CompleteAsync(CancellationToken stop)
+        {
+            IsOpen = true;
+            return Task.CompletedTask;
+        }
+
+        public void Dispose()
+        {
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Workloads;
+
+namespace AkkaKv.Simulation.Backups.Worlds;
+
+/// <summary>A client of two databases of its own, with commands that are hard to replay into other shards: flushes, swaps and writes across slots.</summary>
+/// <remarks>The client's replies are not checked, since the target cluster only has to end up like the source.</remarks>
+internal sealed class FlushAndSwapClient(ClusterWorld source, SimulationRandom random)
+{
+    private const long TimeoutMs = 1_000;
+
+    private readonly ClientLink _link = source.Cli.Connect(source.Hosts.First(host => host.HasRouter), Topology.RouterPort);
+
+    public bool IsStopped { get; set; }
+
+    private string Database => random.Pick("2", "3");
+
+    private string Value => $"{random.Between(0, 1_000_000)}";
+
+    /// <summary>SELECT is awaited: after a refused one a flush would hit the other clients' keys.</summary>
+    public void Start() => source.Queue.AfterMs(random.Between(0, 150), () => _link.Call(["SELECT", Database], TimeoutMs, reply =>
+    {
+        if (IsStopped)
+        {
+            _link.Close();
+        }
+        else if (reply is { IsError: false } && _link.IsOpen)
+        {
+            _link.Call(Draw(), TimeoutMs, _ => Start());
+        }
+        else
+        {
+            Start();
+        }
+    }));
+
+    private string Key(string type) => $"scratch:{type}:{random.Between(0, 7)}";
+
+    private string[] Draw() => random.Chance(0.01) ? random.Pick<string[]>(["FLUSHDB"], ["SWAPDB", "2", "3"]) : random.Between(0, 13) switch
+    {
+        0 => ["MSET", Key("text"), Value, Key("text"), Value],
+        1 => ["DEL", Key("text"), Key("set")],
+        2 => ["RENAME", Key("text"), Key("text")],
+        3 => ["COPY", Key("list"), Key("list"), "DB", Database, "REPLACE"],
+        4 => ["MOVE", Key("text"), Database],
+        5 => ["LMOVE", Key("list"), Key("list"), "LEFT", "RIGHT"],
+        6 => ["SUNIONSTORE", Key("set"), Key("set"), Key("set")],
+        7 or 8 => ["SADD", Key("set"), Value],
+        9 or 10 => ["RPUSH", Key("list"), Value],
+        _ => ["APPEND", Key("text"), Value],
+    };
+}

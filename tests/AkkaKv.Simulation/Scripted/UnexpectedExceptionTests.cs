@@ -1,0 +1,47 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>An unexpected exception on one connection closes only that connection.</summary>
+public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    private const string Defect = "A defect inside the server";
+
+    [Fact]
+    public void A_replica_connects_again_after_a_defect_at_its_link()
+    {
+        Start(new ClusterOptions());
+        var replica = Replicas[0];
+        BreakOneSocket(replica, end => end.Peer.Port == Topology.DataPort);
+        Assert.Equal("1", Ask(replica, "CLIENT", "KILL", "TYPE", "MASTER"));
+        AwaitLog(replica, Defect);
+
+        // The replication link must come back sooner than the sentinels could react.
+        Await("the link", () => Info(replica, "replication", "master_link_status") == "up", timeoutMs: 3_000);
+    }
+
+    [Theory]
+    [InlineData(Topology.DataPort)]
+    [InlineData(Topology.RouterPort)]
+    public void A_process_keeps_its_port_and_its_clients_after_a_defect_at_a_new_client(int port)
+    {
+        Start(new ClusterOptions());
+        var host = port == Topology.DataPort ? Master : Router;
+        var earlier = Connect(host);
+        Assert.Equal("PONG", Ask(earlier, "PING"));
+        BreakOneSocket(host, end => end.Port == port);
+        Connect(host).Call(["PING"], 1_000, Assert.Null);
+        AwaitLog(host, Defect);
+
+        Assert.Equal("PONG", Ask(earlier, "PING"));
+        Assert.Equal("PONG", Ask(host, "PING"));
+    }
+
+    private static void BreakOneSocket(Host host, Func<TcpEnd, bool> isChosen)
+    {
+        var count = 0;
+        host.Process!.Network.IsDefective = end => isChosen(end) && ++count == 1;
+    }
+}

@@ -1,0 +1,36 @@
+using AkkaKv.Simulation.Backups.Worlds;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Workloads;
+
+namespace AkkaKv.Simulation.Tests;
+
+[Trait("Suite", "Seeds")]
+public sealed class BackupToolSimulationTests
+{
+    [Theory]
+    [InlineData(BackupPlan.Follow, 3013359, true)]
+    [InlineData(BackupPlan.Create, 3010442, false)]
+    [InlineData(BackupPlan.Copy, 3012896, false)]
+    public void A_tool_keeps_its_promises_through_random_faults(string job, ulong seed, bool isRepeated)
+    {
+        var outcome = ClusterRun.Run(seed);
+
+        Assert.True(outcome.Violation is null, outcome.Describe());
+        Assert.Contains(job, outcome.Counts);
+        if (isRepeated)
+        {
+            Assert.Equal(outcome.Trace, ClusterRun.Run(seed).Trace);
+        }
+    }
+
+    [Fact]
+    public void A_restored_backup_has_the_documents_filters_and_sketches_of_its_source()
+    {
+        var outcome = ClusterRun.Run(15001998, TraceLevel.None);
+
+        Assert.True(outcome.Violation is null, outcome.Describe());
+        Assert.Contains("targets with equal data", outcome.Counts);
+        Assert.All(Enum.GetValues<ModuleKind>().Except([ModuleKind.VectorSet]), kind => Assert.True(outcome.Counts[$"writes of {kind}"] > 10));
+    }
+}
