@@ -148,14 +148,18 @@ public sealed class CommandContext
     /// <summary>Looks up a key in a database other than the selected one (COPY, MOVE).</summary>
     public Entry LookupIn(Database database, ReadOnlySpan<byte> key) => Lookup(database, key);
 
-    /// <summary>Looks up a key of the given type for a read; the key may be missing. If the key holds another type, writes the error and returns false.</summary>
+    /// <summary>
+    /// Looks up a key of the given type for a read; the key may be missing. If the key holds another type, writes the error and returns false.
+    /// </summary>
     public bool TryRead(ReadOnlySpan<byte> key, DataType type, out Entry entry)
     {
         entry = LookupRead(key);
         return IsOrMissing(entry, type);
     }
 
-    /// <summary>Looks up a key of the given type for a write; the key may be missing. If the key holds another type, writes the error and returns false.</summary>
+    /// <summary>
+    /// Looks up a key of the given type for a write; the key may be missing. If the key holds another type, writes the error and returns false.
+    /// </summary>
     public bool TryWrite(ReadOnlySpan<byte> key, DataType type, out Entry entry)
     {
         entry = LookupWrite(key);

@@ -20,8 +20,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands;
 
 /// <summary>
-/// Executes requests against a store, and owns the data, settings, sessions and statistics. <see cref="RequestDispatcher"/> handles each request. One thread at a time
-/// uses an engine. It has no socket or clock of its own, and allocates nothing for a plain GET or SET.
+/// Executes requests against a store, and owns the data, settings, sessions and statistics. <see cref="RequestDispatcher"/> handles each request. One thread at
+/// a time uses an engine. It has no socket or clock of its own, and allocates nothing for a plain GET or SET.
 /// </summary>
 public sealed class CommandEngine : IDisposable
 {

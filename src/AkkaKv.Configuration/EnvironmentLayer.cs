@@ -129,7 +129,9 @@ internal static partial class EnvironmentLayer
     private static bool IsServiceAddress(string name, string value) =>
         name.EndsWith("_PORT", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal);
 
-    /// <summary>Matches the other variables by which container platforms describe a service: AKKAKV_SERVICE_HOST, AKKAKV_SERVICE_PORT_RESP, AKKAKV_PORT_6379_TCP_ADDR.</summary>
+    /// <summary>
+    /// Matches the other variables by which container platforms describe a service: AKKAKV_SERVICE_HOST, AKKAKV_SERVICE_PORT_RESP, AKKAKV_PORT_6379_TCP_ADDR.
+    /// </summary>
     [GeneratedRegex("_(SERVICE_HOST|SERVICE_PORT(_[A-Z0-9_]+)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)$")]
     private static partial Regex ServiceVariable();
 }

@@ -84,7 +84,9 @@ public class HoconObject : IHoconElement, IMightBeAHoconObject
         }
     }
 
-    /// <summary>Returns a new object with this object's fields, plus the fields that only <paramref name="fallback"/> has; nested objects merge key by key.</summary>
+    /// <summary>
+    /// Returns a new object with this object's fields, plus the fields that only <paramref name="fallback"/> has; nested objects merge key by key.
+    /// </summary>
     public HoconObject OverFallback(HoconObject fallback)
     {
         var merged = new HoconObject();

@@ -22,7 +22,9 @@ public sealed class AkkaKvTopology : IAsyncDisposable
     private AkkaKvTopology(IReadOnlyList<AkkaKvServer> dataNodes, AkkaKvServer sentinel, AkkaKvServer router) =>
         (DataNodes, _sentinel, _router) = (dataNodes, sentinel, router);
 
-    /// <summary>The router's connection string. The router's clients keep their connections when the master changes; their requests wait for the new master.</summary>
+    /// <summary>
+    /// The router's connection string. The router's clients keep their connections when the master changes; their requests wait for the new master.
+    /// </summary>
     public string ConnectionString => _router.ConnectionString;
 
     /// <summary>The sentinel's connection string, for clients that ask it for the master and connect there.</summary>

@@ -378,7 +378,10 @@ public sealed class Database
     /// <summary>Moves a hash to the end of the field expiry order of <see cref="NextExpiringHash"/>, as <see cref="DeferExpiry"/> does for a key.</summary>
     public void DeferFieldExpiry(ReadOnlySpan<byte> key) => Contents.ExpiringHashes.Defer(key);
 
-    /// <summary>Puts keys whose expiry was deferred back into the expiry order, examining at most <paramref name="positions"/> keys. Returns false if no deferred key was left.</summary>
+    /// <summary>
+    /// Puts keys whose expiry was deferred back into the expiry order, examining at most <paramref name="positions"/> keys. Returns false if no deferred key
+    /// was left.
+    /// </summary>
     public bool ResumeExpiry(int positions)
     {
         if (!Contents.ExpiringHashes.TryGetDeferred(out var key))

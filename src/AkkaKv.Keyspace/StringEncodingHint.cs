@@ -12,6 +12,9 @@ public enum StringEncodingHint : byte
     /// <summary>The string was changed in place (APPEND, SETRANGE, SETBIT), so its encoding is "raw".</summary>
     Raw = 1,
 
-    /// <summary>The string was written by a command whose result Redis does not try to store as a number (INCRBYFLOAT), so its encoding is "embstr" or "raw" by its length.</summary>
+    /// <summary>
+    /// The string was written by a command whose result Redis does not try to store as a number (INCRBYFLOAT), so its encoding is "embstr" or "raw" by its
+    /// length.
+    /// </summary>
     Text = 2,
 }

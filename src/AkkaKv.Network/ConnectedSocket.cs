@@ -25,7 +25,10 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>Whether the socket uses TLS.</summary>
     public abstract bool IsEncrypted { get; }
 
-    /// <summary>Which of the <see cref="INetwork.SocketThreads"/> should serve the socket, if the system allows a choice; null: any. Set it before a connection takes over the socket.</summary>
+    /// <summary>
+    /// Which of the <see cref="INetwork.SocketThreads"/> should serve the socket, if the system allows a choice; null: any. Set it before a connection takes
+    /// over the socket.
+    /// </summary>
     public int? PreferredThread { get; set; }
 
     /// <summary>The system's descriptor or handle, for display only.</summary>

@@ -57,7 +57,10 @@ public interface INetwork
     /// </summary>
     bool TryAtEndOfRound(Action action);
 
-    /// <summary>Resolves hosts in the background, so that <see cref="Connect"/> reaches them even while the name server is silent. Does nothing on a network without a name server.</summary>
+    /// <summary>
+    /// Resolves hosts in the background, so that <see cref="Connect"/> reaches them even while the name server is silent. Does nothing on a network without a
+    /// name server.
+    /// </summary>
     void PrefetchAddresses(IReadOnlyList<string> hosts)
     {
     }

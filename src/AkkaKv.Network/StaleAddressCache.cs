@@ -11,7 +11,10 @@ namespace AkkaKv.Network;
 /// <param name="patience">How long to wait for a fresh answer when an earlier one is known.</param>
 internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
 {
-    /// <summary>The most host names that are cached, limited because clients can name hosts, as in MIGRATE. Beyond the limit all names are dropped, and those in use are resolved again.</summary>
+    /// <summary>
+    /// The most host names that are cached, limited because clients can name hosts, as in MIGRATE. Beyond the limit all names are dropped, and those in use are
+    /// resolved again.
+    /// </summary>
     private const int CountMax = 10_000;
 
     private readonly ConcurrentDictionary<string, IPAddress[]> _known = new(StringComparer.OrdinalIgnoreCase);

@@ -7,7 +7,10 @@ namespace AkkaKv.Network;
 /// <summary>Resolves host names through the operating system.</summary>
 internal static class SystemResolver
 {
-    /// <summary>Resolves a host name on a dedicated thread. On Linux .NET's asynchronous lookup blocks a pool thread, so a silent name server would stall timers and actors.</summary>
+    /// <summary>
+    /// Resolves a host name on a dedicated thread. On Linux .NET's asynchronous lookup blocks a pool thread, so a silent name server would stall timers and
+    /// actors.
+    /// </summary>
     public static Task<IPAddress[]> AskAsync(string host)
     {
         if (IPAddress.TryParse(host, out _))

@@ -3,7 +3,9 @@ using System.Globalization;
 namespace AkkaKv.Platform;
 
 /// <summary>The memory that this process may use before the kernel kills it.</summary>
-/// <remarks>The runtime's own memory figure is the limit of its managed heap, 75 % of a container's limit. The stored keys and values are not on that heap.</remarks>
+/// <remarks>
+/// The runtime's own memory figure is the limit of its managed heap, 75 % of a container's limit. The stored keys and values are not on that heap.
+/// </remarks>
 public static class ContainerMemory
 {
     /// <summary>The lowest memory limit of the process's control group and its parents, in cgroup v1 or v2, and at most the machine's memory.</summary>

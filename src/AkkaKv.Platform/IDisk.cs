@@ -7,7 +7,9 @@ namespace AkkaKv.Platform;
 /// </remarks>
 public interface IDisk
 {
-    /// <summary>The machine's boot id, which changes whenever the machine starts, and so whenever unsynced data may have been lost. Empty if the system has no such id.</summary>
+    /// <summary>
+    /// The machine's boot id, which changes whenever the machine starts, and so whenever unsynced data may have been lost. Empty if the system has no such id.
+    /// </summary>
     string BootId { get; }
 
     /// <summary>The process id, which keeps this process's temporary files apart from those of other processes on the machine.</summary>

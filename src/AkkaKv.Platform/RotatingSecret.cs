@@ -20,7 +20,10 @@ public sealed class RotatingSecret(SecretPair initial)
     /// <inheritdoc cref="SecretPair.Current"/>
     public string Current => _value.Current;
 
-    /// <summary>Reports later changes of the secret in their order, on the thread that makes them. Subscribe before reading <see cref="Value"/>, so that no change is missed.</summary>
+    /// <summary>
+    /// Reports later changes of the secret in their order, on the thread that makes them. Subscribe before reading <see cref="Value"/>, so that no change is
+    /// missed.
+    /// </summary>
     public IDisposable Subscribe(Action<SecretPair> changed)
     {
         var subscription = new Subscription(this, changed);

@@ -6,7 +6,10 @@ namespace AkkaKv.Platform;
 /// <summary>
 /// On Linux a beacon is a datagram socket with an abstract Unix address, which is visible within one network namespace. Other systems have none.
 /// </summary>
-/// <remarks>A beacon's socket address is no file, so it cannot be deleted, and firewalls do not see it. A process id would not do: it is reused, and means another process in each container. The descriptor is never closed, and has no handle that a finalizer could close.</remarks>
+/// <remarks>
+/// A beacon's socket address is no file, so it cannot be deleted, and firewalls do not see it. A process id would not do: it is reused, and means another
+/// process in each container. The descriptor is never closed, and has no handle that a finalizer could close.
+/// </remarks>
 public sealed partial class SystemLivenessBeacons : IProcessLivenessBeacons
 {
     private const int NameLength = 32;

@@ -84,7 +84,9 @@ public sealed class SystemWorkers : IWorkers
 
     private sealed class DelayedWork : IDisposable
     {
-        /// <summary>Delays shorter than this make a pool thread sleep instead of using a timer, which fires up to a kernel tick late (4 ms on most systems).</summary>
+        /// <summary>
+        /// Delays shorter than this make a pool thread sleep instead of using a timer, which fires up to a kernel tick late (4 ms on most systems).
+        /// </summary>
         private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(2);
 
         private readonly Action _work;

@@ -84,7 +84,10 @@ public struct Arguments
     /// <summary>A view of the request that starts at argument <paramref name="index"/>.</summary>
     public readonly Arguments From(int index) => new(_buffer, _ranges, _first + index, Count - index, _start, rawLength: 0);
 
-    /// <summary>Copies another request into this one, for use on a field of a heap object. The requests of a batch share their arrays, so this usually avoids the garbage collector's write barrier.</summary>
+    /// <summary>
+    /// Copies another request into this one, for use on a field of a heap object. The requests of a batch share their arrays, so this usually avoids the
+    /// garbage collector's write barrier.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Assign(in Arguments other)
     {

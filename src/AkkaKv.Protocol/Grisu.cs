@@ -91,7 +91,10 @@ internal static class Grisu
         return digits;
     }
 
-    /// <summary>Chooses the cached power of ten for a binary exponent. Where two powers fit, the initial estimate decides, and affects the last digit of some values; it is the same as Redis's.</summary>
+    /// <summary>
+    /// Chooses the cached power of ten for a binary exponent. Where two powers fit, the initial estimate decides, and affects the last digit of some values; it
+    /// is the same as Redis's.
+    /// </summary>
     private static int PowerFor(int binaryExponent)
     {
         int index = ((int)(-(binaryExponent + PowerCount) * DigitsPerBit) - FirstPower) / PowerStep;

@@ -71,7 +71,9 @@ public sealed class RequestParser
         AwaitedLength = 0;
     }
 
-    /// <summary>Drops the partial request, which the host has read itself. Unlike <see cref="Reset"/>, this keeps the parser's memory for the next request.</summary>
+    /// <summary>
+    /// Drops the partial request, which the host has read itself. Unlike <see cref="Reset"/>, this keeps the parser's memory for the next request.
+    /// </summary>
     public void SkipPending() => (_inRequest, _elsewhere, _pendingCount) = (false, 0, 0);
 
     /// <summary>Discards a partially parsed request.</summary>

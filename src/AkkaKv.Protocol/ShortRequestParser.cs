@@ -17,7 +17,9 @@ internal static class ShortRequestParser
     /// <summary>An empty argument takes this many bytes, and so does a header of three digits.</summary>
     private const int HeaderBytesMax = 6;
 
-    /// <summary>Adds the short, complete requests from <paramref name="start"/> on to the batch. Returns the offset of the first byte that was not parsed.</summary>
+    /// <summary>
+    /// Adds the short, complete requests from <paramref name="start"/> on to the batch. Returns the offset of the first byte that was not parsed.
+    /// </summary>
     public static int Parse(ReadOnlySpan<byte> bytes, int start, RequestBatch batch)
     {
         while (true)

@@ -156,7 +156,9 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
             return;
         }
 
-        List<WaitingReplica> chosen = _waiting[0].IsAlone ? [_waiting[0]] : [.. _waiting.Where(waiting => !waiting.IsAlone && waiting.Format == _waiting[0].Format)];
+        List<WaitingReplica> chosen = _waiting[0].IsAlone
+            ? [_waiting[0]]
+            : [.. _waiting.Where(waiting => !waiting.IsAlone && waiting.Format == _waiting[0].Format)];
         _waiting.RemoveAll(chosen.Contains);
         _taking.AddRange(chosen.Select(waiting => new SnapshotReceiver(waiting, now)));
         _isRunning = true;

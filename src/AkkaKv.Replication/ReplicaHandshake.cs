@@ -104,7 +104,9 @@ public sealed class ReplicaHandshake
             : 0;
 
     /// <summary>The error for a replica of another shard than the master's, which would lose its data; null if it may follow.</summary>
-    /// <param name="masterShard">The master's shard name; empty if the master waits for a shard, as after the loss of its disk; null if its cluster has no shards.</param>
+    /// <param name="masterShard">
+    /// The master's shard name; empty if the master waits for a shard, as after the loss of its disk; null if its cluster has no shards.
+    /// </param>
     public string? ShardRefusal(string? masterShard) => masterShard is null || ShardName.Length == 0 || ShardName == masterShard
         ? null
         : $"ERR This node belongs to {(masterShard.Length > 0 ? masterShard : "no shard")}, and the replica to {ShardName}";

@@ -13,7 +13,9 @@ public abstract record ReplicaInput
         public static readonly WaitingForSnapshot Instance = new();
     }
 
-    /// <summary>The decision on the replica's PSYNC, with the master's replication id and offset at that moment (for a full resynchronisation, those of the snapshot).</summary>
+    /// <summary>
+    /// The decision on the replica's PSYNC, with the master's replication id and offset at that moment (for a full resynchronisation, those of the snapshot).
+    /// </summary>
     public sealed record PsyncDecided(SyncDecision Decision, ReplicationId Id, long Offset) : ReplicaInput;
 
     /// <summary>The replica's PSYNC is refused with this error.</summary>

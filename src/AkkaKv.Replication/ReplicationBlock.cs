@@ -42,7 +42,9 @@ internal sealed class ReplicationBlock
         Length = _length + bytes.Length;
     }
 
-    /// <summary>Frees the block's memory and unlinks the next block, so that a forgotten reference to this block does not keep all later blocks alive.</summary>
+    /// <summary>
+    /// Frees the block's memory and unlinks the next block, so that a forgotten reference to this block does not keep all later blocks alive.
+    /// </summary>
     public void Release()
     {
         Next = null;

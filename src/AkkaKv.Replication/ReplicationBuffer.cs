@@ -200,7 +200,9 @@ public sealed class ReplicationBuffer
         }
     }
 
-    /// <summary>Cuts off the cursors that need the block and exceed their lag limit. Returns false if a cursor within its limit still needs the block.</summary>
+    /// <summary>
+    /// Cuts off the cursors that need the block and exceed their lag limit. Returns false if a cursor within its limit still needs the block.
+    /// </summary>
     private bool CutOffReadersOf(ReplicationBlock block)
     {
         for (var index = _cursors.Count - 1; index >= 0; index--)

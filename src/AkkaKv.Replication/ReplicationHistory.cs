@@ -59,7 +59,10 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     /// <summary>Records that another node has received the replication id and follows this history.</summary>
     public void MarkIdShared() => _isIdSecret = false;
 
-    /// <summary>Starts the backlog for a master's first replica, under a new replication id because earlier writes were not kept. Does nothing if there is a backlog already.</summary>
+    /// <summary>
+    /// Starts the backlog for a master's first replica, under a new replication id because earlier writes were not kept. Does nothing if there is a backlog
+    /// already.
+    /// </summary>
     public void StartBacklog(ReplicationId fresh)
     {
         if (Buffer.IsActive)

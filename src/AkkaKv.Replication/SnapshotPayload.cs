@@ -29,7 +29,9 @@ public sealed class SnapshotPayload
 
     public static SnapshotPayload UntilMark(ReadOnlySpan<byte> mark) => new(0, mark.ToArray());
 
-    /// <summary>Consumes received bytes and emits those that belong to the RDB. Returns how many bytes were consumed: all, unless the RDB ends among them.</summary>
+    /// <summary>
+    /// Consumes received bytes and emits those that belong to the RDB. Returns how many bytes were consumed: all, unless the RDB ends among them.
+    /// </summary>
     public int Take(ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox) =>
         _mark is null ? TakeCounted(bytes, outbox) : TakeUntil(_mark, bytes, outbox);
 

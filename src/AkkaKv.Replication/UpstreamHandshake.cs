@@ -58,7 +58,10 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         return output.WrittenMemory;
     }
 
-    /// <summary>Processes the master's next handshake reply; returns why the handshake must be given up, or null. Only an authentication error is fatal: old masters know fewer options, which does no harm.</summary>
+    /// <summary>
+    /// Processes the master's next handshake reply; returns why the handshake must be given up, or null. Only an authentication error is fatal: old masters
+    /// know fewer options, which does no harm.
+    /// </summary>
     public string? Answer(string line)
     {
         var request = _awaited.Dequeue();

@@ -46,7 +46,9 @@ public abstract record UpstreamInput
 
     /// <summary>The snapshot cannot be loaded. This node's data are unchanged.</summary>
     /// <param name="Reason">Why the snapshot cannot be loaded.</param>
-    /// <param name="IsUnsupported">Whether the snapshot holds a data type that this server does not support, so that the next snapshot will fail as well.</param>
+    /// <param name="IsUnsupported">
+    /// Whether the snapshot holds a data type that this server does not support, so that the next snapshot will fail as well.
+    /// </param>
     public sealed record LoadFailed(string Reason, bool IsUnsupported = false) : UpstreamInput;
 
     /// <summary>REPLICAOF has named the same master again: the long pause after a snapshot with an unsupported type ends. Nothing else changes.</summary>

@@ -43,10 +43,15 @@ public interface IRouterSocket
     void Close();
 }
 
-/// <summary>The router loop's side of a connection, which receives the socket's events. Its methods are called between <see cref="RouterLoop.Begin"/> and <see cref="RouterLoop.Flush"/>.</summary>
+/// <summary>
+/// The router loop's side of a connection, which receives the socket's events. Its methods are called between <see cref="RouterLoop.Begin"/> and
+/// <see cref="RouterLoop.Flush"/>.
+/// </summary>
 public abstract class RouterEndpoint
 {
-    /// <summary>Whether the endpoint wants more input; read after <see cref="OnInput"/>. If false, nothing is received until <see cref="IRouterSocket.ResumeInput"/>.</summary>
+    /// <summary>
+    /// Whether the endpoint wants more input; read after <see cref="OnInput"/>. If false, nothing is received until <see cref="IRouterSocket.ResumeInput"/>.
+    /// </summary>
     public abstract bool WantsInput { get; }
 
     /// <summary>Called when the connection is established.</summary>

@@ -54,7 +54,10 @@ internal static class RouterErrors
 
     public static RouterError OneServerOnly { get; } = Refused("ERR This command is for one server; a router of several shards does not pass it on");
 
-    /// <summary>The error for a replica that connects through the router. A master takes a replica's host from its connection, so sentinels would watch or promote the router's address.</summary>
+    /// <summary>
+    /// The error for a replica that connects through the router. A master takes a replica's host from its connection, so sentinels would watch or promote the
+    /// router's address.
+    /// </summary>
     public static RouterError Replica { get; } =
         Refused("ERR A replica cannot follow a router, because it would be known by the router's address; let it follow the master itself");
 

@@ -19,7 +19,10 @@ public sealed record SentinelIdentity(string Id, HostPort Address)
     /// <summary>The sentinel's cluster id; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
 
-    /// <summary>The name of the connection on which the sentinel sends commands to a data node. The name carries the cluster's id, because every server and every ACL for sentinels allows CLIENT SETNAME.</summary>
+    /// <summary>
+    /// The name of the connection on which the sentinel sends commands to a data node. The name carries the cluster's id, because every server and every ACL
+    /// for sentinels allows CLIENT SETNAME.
+    /// </summary>
     public string OrderConnectionName => ConnectionName(ClusterId.Length > 0 ? $"{ClusterId}-cmd" : "cmd");
 
     /// <summary>The cluster id in a sentinel's connection name; null if the connection is not a sentinel's.</summary>

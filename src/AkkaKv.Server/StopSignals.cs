@@ -14,7 +14,10 @@ internal sealed class StopSignals : IDisposable
     private volatile bool _wentOn;
 
     /// <summary>Starts listening for stop signals.</summary>
-    /// <param name="ignoreInterrupt">Whether to ignore SIGINT, as a child of <c>akkakv local</c> does: Ctrl-C reaches every process of the terminal, but the parent must end its children in order.</param>
+    /// <param name="ignoreInterrupt">
+    /// Whether to ignore SIGINT, as a child of <c>akkakv local</c> does: Ctrl-C reaches every process of the terminal, but the parent must end its children in
+    /// order.
+    /// </param>
     /// <param name="ignoreHangUp">Whether to ignore SIGHUP, so that a server outlives its terminal, as redis-server does.</param>
     public StopSignals(bool ignoreInterrupt = false, bool ignoreHangUp = false)
     {

@@ -49,7 +49,10 @@ public static class RedisParameters
         return parameters;
     }
 
-    /// <summary>Converts client-output-buffer-limit to settings. Its value is groups of class, hard limit, soft limit and seconds: "normal 0 0 0 slave 268435456 67108864 60 …".</summary>
+    /// <summary>
+    /// Converts client-output-buffer-limit to settings. Its value is groups of class, hard limit, soft limit and seconds: "normal 0 0 0 slave 268435456
+    /// 67108864 60 …".
+    /// </summary>
     private static IEnumerable<(string Path, string Text)> OutputLimits(string value)
     {
         foreach (var limit in value.Split(' ').Chunk(4))

@@ -10,7 +10,10 @@ public sealed record SecretFile(string Setting, string Path)
     /// <summary>The secret's current value.</summary>
     public RotatingSecret Secret { get; } = new(SecretPair.None);
 
-    /// <summary>The secret's file and then its previous file. A rotation writes the previous file first, so reading in this order never finds a new secret without the old one.</summary>
+    /// <summary>
+    /// The secret's file and then its previous file. A rotation writes the previous file first, so reading in this order never finds a new secret without the
+    /// old one.
+    /// </summary>
     public IReadOnlyList<string> Paths => [Path, PreviousPath];
 
     /// <summary>Whether the secret decrypts a private key. Such a secret may be empty, and changes together with the key.</summary>

@@ -62,7 +62,9 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         }
     }
 
-    /// <summary>Reads the settings of all CONFIG parameters up to the given one, in the order of reference.conf. This only affects the order in which errors are listed.</summary>
+    /// <summary>
+    /// Reads the settings of all CONFIG parameters up to the given one, in the order of reference.conf. This only affects the order in which errors are listed.
+    /// </summary>
     public void ReadRowsThrough(ConfigParameter last)
     {
         foreach (string path in entries.Keys.TakeWhile(path => path != last.Path).Where(ConfigTable.ByPath.ContainsKey))

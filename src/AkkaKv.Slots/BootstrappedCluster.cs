@@ -25,7 +25,9 @@ public sealed record BootstrappedVoter(ShardNode Node, int BusPort)
 /// <param name="Shards">The initial shards.</param>
 public sealed record BootstrappedCluster(string Secret, int NodesPerShard, IReadOnlyList<BootstrappedVoter> Voters, IReadOnlyList<BootstrappedShard> Shards)
 {
-    /// <summary>The maximum number of voters. Masters vote, as in Redis Cluster, and replicas too if there are few masters. More voters would only add traffic.</summary>
+    /// <summary>
+    /// The maximum number of voters. Masters vote, as in Redis Cluster, and replicas too if there are few masters. More voters would only add traffic.
+    /// </summary>
     private const int VotersMax = 5;
 
     /// <summary>Builds the cluster from its masters and replicas, and picks the voters.</summary>

@@ -7,7 +7,9 @@ namespace AkkaKv.Slots;
 /// The bootstrap of a manually created cluster, as with <c>redis-cli --cluster create</c>: standalone nodes are given their slots, meet each other, and are
 /// assigned their masters. The cluster can start when every slot has a master and every node has a role.
 /// </summary>
-/// <remarks>During a bootstrap each node changes only its own state, and gossips all the states that it knows. So all nodes converge, in whatever order they meet.</remarks>
+/// <remarks>
+/// During a bootstrap each node changes only its own state, and gossips all the states that it knows. So all nodes converge, in whatever order they meet.
+/// </remarks>
 public sealed class ClusterBootstrap
 {
     /// <summary>How long nothing must change before the cluster starts, so that the creating tool can check it once more.</summary>

@@ -185,7 +185,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// </summary>
     public SlotMap With(IEnumerable<SlotRange> slots, string shard) => Assign([.. slots], shard, isHandedOver: false);
 
-    /// <summary>Whether this slot map can be <paramref name="earlier"/> or a successor of it: every slot that this map dates from that version or before has the same assignment in both maps.</summary>
+    /// <summary>
+    /// Whether this slot map can be <paramref name="earlier"/> or a successor of it: every slot that this map dates from that version or before has the same
+    /// assignment in both maps.
+    /// </summary>
     public bool Follows(SlotMap earlier) => Version <= earlier.Version ? Equals(earlier) : Array.TrueForAll(_spans, span =>
         span.Since > earlier.Version
         || (earlier.SpanOf(span.Range.First) is var before && before.Since == span.Since && before.Range.Last >= span.Range.Last

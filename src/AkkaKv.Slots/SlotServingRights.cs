@@ -9,7 +9,9 @@ namespace AkkaKv.Slots;
 /// <param name="leaseMaxMs">The maximum duration of a lease.</param>
 public sealed class SlotServingRights(string shardName, long leaseMaxMs)
 {
-    /// <summary>Pairs of a slot map version and a deadline. Slots assigned after such a version may still be served by their previous owner until the deadline.</summary>
+    /// <summary>
+    /// Pairs of a slot map version and a deadline. Slots assigned after such a version may still be served by their previous owner until the deadline.
+    /// </summary>
     private readonly Queue<(long Version, long Until)> _known = new();
     private int _index = -1;
 

@@ -5,7 +5,10 @@ namespace AkkaKv.Slots;
 /// </summary>
 public static class SlotsToMovePicker
 {
-    /// <summary>The most load that may move, as a multiple of the requested fraction. At twice that fraction, the target would become the overloaded shard and move the slots back.</summary>
+    /// <summary>
+    /// The most load that may move, as a multiple of the requested fraction. At twice that fraction, the target would become the overloaded shard and move the
+    /// slots back.
+    /// </summary>
     private const double ExcessMax = 1.25;
 
     /// <summary>The smallest fraction of a shard's load that is worth a move, unless the request itself is small.</summary>

@@ -2,7 +2,10 @@ using AkkaKv.Benchmarks.Engine;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>A benchmark of a few seconds that measures time and managed bytes per operation with the runtime's counters. It fails if an operation that must not allocate does.</summary>
+/// <summary>
+/// A benchmark of a few seconds that measures time and managed bytes per operation with the runtime's counters. It fails if an operation that must not allocate
+/// does.
+/// </summary>
 internal static class QuickEngineBenchmark
 {
     private const int KeyCount = 1_000_000;

@@ -43,7 +43,8 @@ internal sealed class DowningActor : HandlerActor
     {
         var (self, interval) = (Self, TimeSpan.FromMilliseconds(CheckIntervalMs));
 
-        // Reachability is checked on the scheduler's thread, so the downing actor is not woken while all members are reachable. One extra check resets the downing policy's timers.
+        // Reachability is checked on the scheduler's thread, so the downing actor is not woken while all members are reachable. One extra check resets the
+        // downing policy's timers.
         _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(interval, interval, () =>
         {
             if (_sawUnreachable || _cluster.State.Unreachable.Count > 0)

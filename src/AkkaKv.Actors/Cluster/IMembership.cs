@@ -15,7 +15,10 @@ internal interface IMembership
     /// <summary>The current cluster members, this node included, in the same order at each call.</summary>
     IEnumerable<ClusterMember> Members { get; }
 
-    /// <summary>Sends the subscriber a <see cref="ClusterMember"/> for each current member, and another whenever a member's status changes. Disposing the result ends the subscription.</summary>
+    /// <summary>
+    /// Sends the subscriber a <see cref="ClusterMember"/> for each current member, and another whenever a member's status changes. Disposing the result ends
+    /// the subscription.
+    /// </summary>
     IDisposable Subscribe(IActorRef subscriber);
 
     /// <summary>The actor <c>/user/NAME</c> of a node. Messages to it may be lost.</summary>

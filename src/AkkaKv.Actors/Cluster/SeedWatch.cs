@@ -14,10 +14,14 @@ namespace AkkaKv.Actors.Cluster;
 /// <c>/user/seeds</c>: detects that this node was removed from its cluster, or that the cluster has split in two. Akka repairs neither. The node asks seed
 /// nodes and sentinels whether it is a member in their view; they answer only if it is not.
 /// </summary>
-/// <remarks>If the <see cref="RejoinPolicy"/> decides that the node must rejoin, the node downs itself, and <see cref="LifeCycle.RejoinLoop"/> joins the cluster again.</remarks>
+/// <remarks>
+/// If the <see cref="RejoinPolicy"/> decides that the node must rejoin, the node downs itself, and <see cref="LifeCycle.RejoinLoop"/> joins the cluster again.
+/// </remarks>
 internal sealed class SeedWatch : HandlerActor, IWithTimers
 {
-    /// <summary>How many answers from a node of a second cluster are tolerated before an error is logged. That node should have joined this cluster by then.</summary>
+    /// <summary>
+    /// How many answers from a node of a second cluster are tolerated before an error is logged. That node should have joined this cluster by then.
+    /// </summary>
     private const int AnswersBeforeError = 20;
 
     /// <summary>The number of membership query rounds without an answer after which a node's earlier answers are forgotten.</summary>

@@ -55,7 +55,8 @@ internal static class ActorSystemConfiguration
             text.AppendLine("akka.cluster.seed-node-timeout = 500ms");
         }
 
-        // Nodes that are not sentinels gossip more slowly, because a sharded cluster may have hundreds. Akka.Cluster gossips faster by itself while a change spreads.
+        // Nodes that are not sentinels gossip more slowly, because a sharded cluster may have hundreds. Akka.Cluster gossips faster by itself while a change
+        // spreads.
         if (settings.HasShards && !settings.Has(RoleSet.Sentinel))
         {
             text.AppendLine("akka.cluster.gossip-interval = 1s");

@@ -19,7 +19,9 @@ internal sealed class ActorTurnScheduler(IActorRef self, ITimerScheduler timers)
     /// <inheritdoc/>
     public void CancelTimer(string name) => timers.Cancel(name);
 
-    /// <summary>Runs scheduled work, unless it was scheduled before the actor restarted: the mailbox survives a restart, but the old cores must not act any more.</summary>
+    /// <summary>
+    /// Runs scheduled work, unless it was scheduled before the actor restarted: the mailbox survives a restart, but the old cores must not act any more.
+    /// </summary>
     public void Run(ScheduledActorWork work)
     {
         if (work.Owner == this)

@@ -109,7 +109,9 @@ internal sealed class ClusterActors : IClusterActorSystem
 
     void IClusterActorSystem.Terminate(Action terminated) => _context.Systems.Terminate(_system, () => _context.Queue.Post(terminated));
 
-    /// <summary>The request to leave the cluster is lost with the node actor if the node rejoins meanwhile, so it is sent again to each new node actor.</summary>
+    /// <summary>
+    /// The request to leave the cluster is lost with the node actor if the node rejoins meanwhile, so it is sent again to each new node actor.
+    /// </summary>
     private void SendLeaveRequest()
     {
         if (_leaving is not var (request, answered))

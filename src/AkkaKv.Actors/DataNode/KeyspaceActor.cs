@@ -55,7 +55,9 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
 
     IMailbox IDataNodeHost.Sender => Sender.AsMailbox(Self);
 
-    /// <summary>The Akka props that create the keyspace actor, for use with the inline dispatcher. See the constructor and <see cref="DataNodeSetup"/>.</summary>
+    /// <summary>
+    /// The Akka props that create the keyspace actor, for use with the inline dispatcher. See the constructor and <see cref="DataNodeSetup"/>.
+    /// </summary>
     public static Props Props(
         NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, BusyScriptResponder desk, WriteFence? fence, Action shutdown,
         Action<ClusterMembership> joined)

@@ -16,7 +16,10 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 {
     private static readonly long Beat = TimeSpan.FromMilliseconds(50).Ticks;
 
-    /// <summary>Timers count whole milliseconds, so they fall due up to this long after the scheduler's 50 ms beat. The scheduler delays its beat by the same time, so that all timers fire in one wake-up.</summary>
+    /// <summary>
+    /// Timers count whole milliseconds, so they fall due up to this long after the scheduler's 50 ms beat. The scheduler delays its beat by the same time, so
+    /// that all timers fire in one wake-up.
+    /// </summary>
     private static readonly long Lag = TimeSpan.FromMilliseconds(1.25).Ticks;
 
     /// <summary>A timer for which <see cref="IsIdle"/> is true still fires once per this interval.</summary>
@@ -118,10 +121,16 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    /// <summary>Rounds a due time up to the scheduler's next beat. Processes on one machine share the clock and therefore the beat, so a node's timers fire when the sentinels' PINGs wake it anyway.</summary>
+    /// <summary>
+    /// Rounds a due time up to the scheduler's next beat. Processes on one machine share the clock and therefore the beat, so a node's timers fire when the
+    /// sentinels' PINGs wake it anyway.
+    /// </summary>
     private static long OnBeat(long dueTicks, long beat) => (((dueTicks - Lag + beat - 1) / beat) * beat) + Lag;
 
-    /// <summary>Computes a periodic timer's next due time from the previous one, so the rate does not drift. A timer that fires once or several times a second is aligned with similar timers, by making one interval up to 50 % longer or shorter.</summary>
+    /// <summary>
+    /// Computes a periodic timer's next due time from the previous one, so the rate does not drift. A timer that fires once or several times a second is
+    /// aligned with similar timers, by making one interval up to 50 % longer or shorter.
+    /// </summary>
     private static long NextDue(long dueTicks, long interval) => interval > 0 && interval % Beat == 0 && TimeSpan.TicksPerSecond % interval == 0
         ? OnBeat(Math.Max(dueTicks + (interval / 2), Monotonic().Ticks), interval)
         : Math.Max(dueTicks + interval, Monotonic().Ticks);

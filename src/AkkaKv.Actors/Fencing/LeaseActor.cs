@@ -33,7 +33,9 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
         Receive<StartHandoverRequest>(_ => OnHandOver(Sender));
     }
 
-    /// <summary>The write fence's requests to the lease actor. They are messages and not scheduled work, because they must survive a restart of the actor.</summary>
+    /// <summary>
+    /// The write fence's requests to the lease actor. They are messages and not scheduled work, because they must survive a restart of the actor.
+    /// </summary>
     private enum FenceRequest
     {
         RoleChanged,

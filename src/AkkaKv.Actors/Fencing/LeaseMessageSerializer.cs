@@ -17,7 +17,8 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
     private const string HandoverManifest = "handover-request/1";
     private const string GrantManifest = "lease-grant/1";
 
-    // The manifest of lease requests of shards with a quorum. Other shards keep the old manifest, so that nodes of earlier versions can still read their messages.
+    // The manifest of lease requests of shards with a quorum. Other shards keep the old manifest, so that nodes of earlier versions can still read their
+    // messages.
     private const string QuorumRequestManifest = "lease-request/2";
     private const string QuorumGrantManifest = "lease-grant/2";
     private const string ShardGrantManifest = "lease-grant/3";

@@ -11,7 +11,10 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Actors.Fencing;
 
 /// <summary>Loads the code that a replica first runs when it becomes the master, without running it.</summary>
-/// <remarks>The runtime links even precompiled code at its first call. Without preloading, linking takes a new master longer than the takeover itself. A type missing from the preload list only costs time.</remarks>
+/// <remarks>
+/// The runtime links even precompiled code at its first call. Without preloading, linking takes a new master longer than the takeover itself. A type missing
+/// from the preload list only costs time.
+/// </remarks>
 internal static class TakeoverPreloader
 {
     private const BindingFlags Declared = BindingFlags.DeclaredOnly | BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public

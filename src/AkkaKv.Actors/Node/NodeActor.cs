@@ -109,7 +109,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
         var props = Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinState()));
 
-        // A sentinel gets a message from every node every second, so its node actor runs on the socket's thread. A node with a keyspace does not, because client requests would occupy that thread.
+        // A sentinel gets a message from every node every second, so its node actor runs on the socket's thread. A node with a keyspace does not, because
+        // client requests would occupy that thread.
         return keyspace.IsNobody() && !sentinel.IsNobody() ? props.WithDispatcher(ActorSystemConfiguration.SentinelDispatcher) : props;
     }
 

@@ -12,7 +12,9 @@ namespace AkkaKv.Actors.Operations;
 /// <summary>Collects the facts for a <see cref="Diagnosis"/> on request. Requests at about the same time share one collection round.</summary>
 internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusSource, IExtension
 {
-    /// <summary>How long a collected cluster status is reused: long enough for a distant client to poll again, and shorter than the status page's refresh interval.</summary>
+    /// <summary>
+    /// How long a collected cluster status is reused: long enough for a distant client to poll again, and shorter than the status page's refresh interval.
+    /// </summary>
     private const long ReuseMs = 750;
 
     private readonly Lock _gate = new();

@@ -30,7 +30,9 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     /// <summary>Whether a heartbeat frame can address the actor, which requires it to be directly below <c>/user</c>.</summary>
     public static bool CanName(ActorPath actor) => actor is { Depth: 2, Parent.Name: "user" };
 
-    /// <summary>Encodes a message as a heartbeat frame; returns null if a frame cannot address the sender. A uid of 0 means any actor with the receiver's name.</summary>
+    /// <summary>
+    /// Encodes a message as a heartbeat frame; returns null if a frame cannot address the sender. A uid of 0 means any actor with the receiver's name.
+    /// </summary>
     public byte[]? Encode(string receiver, long uid, object message, IActorRef? sender)
     {
         foreach (var route in _outbound)

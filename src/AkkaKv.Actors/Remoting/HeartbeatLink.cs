@@ -6,10 +6,16 @@ namespace AkkaKv.Actors.Remoting;
 /// Sends messages to one other node. Heartbeat messages are written straight to Akka.Remote's connection, because its five actors and three envelopes cost
 /// several times as much as the rest of the delivery. All others go through Akka.Remote, which also opens the connections. Thread-safe.
 /// </summary>
-/// <remarks>Messages keep their order: after one message has gone through Akka.Remote, all do, until the other node has answered a probe that was sent after the last of them.</remarks>
+/// <remarks>
+/// Messages keep their order: after one message has gone through Akka.Remote, all do, until the other node has answered a probe that was sent after the last of
+/// them.
+/// </remarks>
 internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 {
-    /// <summary>The delay before probing that Akka.Remote has delivered all earlier messages. Not a multiple of the scheduler's beat, so that the probe is sent between two heartbeats.</summary>
+    /// <summary>
+    /// The delay before probing that Akka.Remote has delivered all earlier messages. Not a multiple of the scheduler's beat, so that the probe is sent between
+    /// two heartbeats.
+    /// </summary>
     private static readonly TimeSpan ProbeDelay = TimeSpan.FromMilliseconds(230);
 
     private NodeAssociation? _connection;

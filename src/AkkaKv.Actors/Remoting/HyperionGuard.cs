@@ -23,7 +23,9 @@ internal sealed class HyperionGuard : ITypeFilter
     /// <summary>Tag before later values of a type. The type's number follows, in order of first appearance.</summary>
     private const byte NumberedType = 254;
 
-    /// <summary>The first byte of a long string in Hyperion's format; four bytes of length follow. Other strings begin with their length plus one, or with 0 for null.</summary>
+    /// <summary>
+    /// The first byte of a long string in Hyperion's format; four bytes of length follow. Other strings begin with their length plus one, or with 0 for null.
+    /// </summary>
     private const byte LongString = 255;
 
     private const int DepthMax = 16;

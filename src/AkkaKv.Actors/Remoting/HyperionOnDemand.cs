@@ -10,7 +10,9 @@ namespace AkkaKv.Actors.Remoting;
 /// JSON serializer, which would read type names from the wire. Hyperion is created at the first message, because that costs a third of an actor system's start
 /// time.
 /// </summary>
-/// <remarks>This serializer declares a string manifest, which it ignores: Akka would look up the manifest of any other kind of serializer as the name of a type.</remarks>
+/// <remarks>
+/// This serializer declares a string manifest, which it ignores: Akka would look up the manifest of any other kind of serializer as the name of a type.
+/// </remarks>
 public sealed class HyperionOnDemand : SerializerWithStringManifest
 {
     /// <summary>Hyperion's serializer id.</summary>
@@ -35,7 +37,10 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
     /// <inheritdoc/>
     public override int Identifier => HyperionId;
 
-    /// <remarks>The guard is created on first use without a <see cref="Lazy{T}"/>, which would load Hyperion's assemblies at the start. Two threads may each create a guard, which does no harm.</remarks>
+    /// <remarks>
+    /// The guard is created on first use without a <see cref="Lazy{T}"/>, which would load Hyperion's assemblies at the start. Two threads may each create a
+    /// guard, which does no harm.
+    /// </remarks>
     private HyperionGuard Guard => field ??= CreateGuard(_settings());
 
     private HyperionSerializer Hyperion => field ??= new HyperionSerializer(system, HyperionSerializerSettings.Create(_settings()).WithTypeFilter(Guard));

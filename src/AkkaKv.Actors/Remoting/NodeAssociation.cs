@@ -85,7 +85,8 @@ internal sealed class NodeAssociation : AssociationHandle
             return WriteForRemoting(payload.Span);
         }
 
-        // Drop an oversized frame: Akka checks the size before it adds its last envelope. Returning false would mean "try again", and block the link permanently.
+        // Drop an oversized frame: Akka checks the size before it adds its last envelope. Returning false would mean "try again", and block the link
+        // permanently.
         _dropped(payload.Length);
         return true;
     }
@@ -175,7 +176,8 @@ internal sealed class NodeAssociation : AssociationHandle
 
     private bool WriteForRemoting(ReadOnlySpan<byte> payload)
     {
-        // A write to a closing connection is reported as successful. False means "try again", and Akka.Remote would retry its greeting until the handshake times out, ignoring that the connection has ended.
+        // A write to a closing connection is reported as successful. False means "try again", and Akka.Remote would retry its greeting until the handshake
+        // times out, ignoring that the connection has ended.
         if (!Append(payload))
         {
             return Volatile.Read(ref _isClosing);

@@ -1,6 +1,9 @@
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>Connections from other nodes that have not authenticated yet. At the limit, a new connection evicts the oldest, so silent connections cannot lock out a real node, whose handshake takes milliseconds.</summary>
+/// <summary>
+/// Connections from other nodes that have not authenticated yet. At the limit, a new connection evicts the oldest, so silent connections cannot lock out a real
+/// node, whose handshake takes milliseconds.
+/// </summary>
 /// <param name="countMax">The maximum number of pending handshakes.</param>
 internal sealed class PendingHandshakes(int countMax)
 {

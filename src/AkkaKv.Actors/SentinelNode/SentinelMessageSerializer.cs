@@ -14,7 +14,10 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
 {
     private const string HelloManifest = "sentinel-hello/3";
 
-    /// <summary>The manifest of a sentinel hello that includes a quorum's master epoch. Used only for shards with a quorum, so that sentinels of earlier versions can still read other hellos.</summary>
+    /// <summary>
+    /// The manifest of a sentinel hello that includes a quorum's master epoch. Used only for shards with a quorum, so that sentinels of earlier versions can
+    /// still read other hellos.
+    /// </summary>
     private const string QuorumHelloManifest = "sentinel-hello/4";
     private const string CandidacyManifest = "candidacy-notice/1";
     private const string ForgottenManifest = "replica-forgotten/1";

@@ -33,7 +33,10 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
 
     public Task DeleteFolderAsync(string folder, CancellationToken stop) => Retries.RunAsync(() => store.DeleteFolderAsync(folder, stop), stop);
 
-    /// <summary>Creates an archive file; returns false if another writer has taken the name. An existing file with the same bytes counts as our own earlier attempt, whose reply was lost.</summary>
+    /// <summary>
+    /// Creates an archive file; returns false if another writer has taken the name. An existing file with the same bytes counts as our own earlier attempt,
+    /// whose reply was lost.
+    /// </summary>
     public async Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop) =>
         await Retries.RunAsync(() => store.TryCreateAsync(name, bytes, stop), stop)
         || (await TryReadAsync(name, stop) is { } found && bytes.Span.SequenceEqual(found));

@@ -6,7 +6,9 @@ internal sealed record ArchiveOptions
     /// <summary>True for a continuous backup ("backup follow"), false for a single backup.</summary>
     public bool IsContinuous { get; init; }
 
-    /// <summary>The retention period of the archive; null: for ever. A continuous backup deletes only its own data, and a single backup only older single backups.</summary>
+    /// <summary>
+    /// The retention period of the archive; null: for ever. A continuous backup deletes only its own data, and a single backup only older single backups.
+    /// </summary>
     public long? RetentionMs { get; init; }
 
     /// <summary>How often logs and restore points are written to the archive.</summary>

@@ -5,7 +5,10 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Collects logs and restore points into batches, and stores them in the background. After a permanent failure, every call that adds or waits throws that failure.</summary>
+/// <summary>
+/// Collects logs and restore points into batches, and stores them in the background. After a permanent failure, every call that adds or waits throws that
+/// failure.
+/// </summary>
 internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
 {
     private const long FullBytes = 64 << 20;
@@ -71,7 +74,8 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         var files = new ArchiveFiles(loop, store, retriesForEver: options.IsContinuous);
         var backup = await ManifestCommits.BeginAsync(files, options, stop);
         var writer = new ArchiveWriter(files, backup, options);
-        writer.Resumable = [.. (await ConcurrentStoreCalls.MapAsync(backup.Manifest.Chains, chain => writer.TryResumeAsync(chain, stop))).OfType<BackupChain>()];
+        writer.Resumable =
+            [.. (await ConcurrentStoreCalls.MapAsync(backup.Manifest.Chains, chain => writer.TryResumeAsync(chain, stop))).OfType<BackupChain>()];
         files.Retries.RepeatsRefusals = options.IsContinuous;
         if (backup.Manifest.Run > 1)
         {

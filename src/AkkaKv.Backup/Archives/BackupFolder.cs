@@ -148,6 +148,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
         return await files.Loop.OffloadAsync(() => ManifestJson.Read<Manifest>(
             files.PathOf(file), bytes,
-            manifest => ManifestListTypes.IsValid(manifest) && manifest.Sequence == sequence && manifest.Chains.All(chain => ArchiveNames.BackupOf(chain.Id) == name)));
+            manifest => ManifestListTypes.IsValid(manifest) && manifest.Sequence == sequence
+                && manifest.Chains.All(chain => ArchiveNames.BackupOf(chain.Id) == name)));
     }
 }

@@ -21,7 +21,8 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     private long _cutoverAtMs = long.MaxValue;
     private SourcePause? _pause;
 
-    public static Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, CancellationToken stop) => PromoteAsync(loop, to, acceptsIncomplete: false, stop);
+    public static Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, CancellationToken stop) =>
+        PromoteAsync(loop, to, acceptsIncomplete: false, stop);
 
     /// <summary>Releases a standby whose source is lost. A copy that still runs ends with <see cref="BackupFailureKind.InUse"/>.</summary>
     public static async Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, bool acceptsIncomplete, CancellationToken stop)
@@ -123,7 +124,8 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
         }
     }
 
-    private async Task<CopyReport> FollowAsync(WorkDirectory directory, StandbyTarget standby, string? suspendedAt, CancellationToken stop, CancellationToken abort)
+    private async Task<CopyReport> FollowAsync(
+        WorkDirectory directory, StandbyTarget standby, string? suspendedAt, CancellationToken stop, CancellationToken abort)
     {
         for (var mayRetryDamage = true; ; suspendedAt = null)
         {

@@ -4,7 +4,9 @@ namespace AkkaKv.Backup.Copying;
 /// <param name="IsCutOver">True: both sides had equal data, and the target is released. False: the copy was stopped.</param>
 /// <param name="Keys">The number of keys that were compared; 0 without a cutover.</param>
 /// <param name="Digest">The digest of both sides; empty without a cutover.</param>
-/// <param name="CompleteUntilMs">The target has every write that was acknowledged before this Unix time; null: the target is incomplete, or its state is unknown.</param>
+/// <param name="CompleteUntilMs">
+/// The target has every write that was acknowledged before this Unix time; null: the target is incomplete, or its state is unknown.
+/// </param>
 /// <param name="PausedUntilMs">The Unix time at which the source takes writes again; null: it is not paused.</param>
 /// <param name="PausedForMs">How long the source had been paused when the target was released.</param>
 internal sealed record CopyReport(bool IsCutOver, long Keys, string Digest, long? CompleteUntilMs, long? PausedUntilMs, long PausedForMs);

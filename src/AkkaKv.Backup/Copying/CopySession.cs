@@ -21,7 +21,10 @@ internal sealed class CopySession(
     private (SlotSet Slots, RestorePoint Compared)? _repair;
     private bool _hasRepaired;
 
-    /// <summary>Runs the copy session. Returns the report, and the source's write pause, which outlasts the cutover. A stop takes effect between steps, and an abort within a step.</summary>
+    /// <summary>
+    /// Runs the copy session. Returns the report, and the source's write pause, which outlasts the cutover. A stop takes effect between steps, and an abort
+    /// within a step.
+    /// </summary>
     public async Task<(CopyReport Report, SourcePause Pause)> RunAsync(Func<bool> isCutoverDue, CancellationToken stop, CancellationToken abort)
     {
         progress.Begin(standby.Applied is null ? "reading" : "resuming");

@@ -59,7 +59,9 @@ internal sealed class Cutover(JobEventLoop loop, WorkArchive work, StandbyTarget
         bool IsLevel(ShardPosition shard) => masters.Exists(master => master.Slots.Equals(shard.Slots) && master.Offset <= shard.Offset);
     }
 
-    /// <summary>Finds the log between two restore points. Without such a log the shard would need a rebuild, which takes too long while the source is paused.</summary>
+    /// <summary>
+    /// Finds the log between two restore points. Without such a log the shard would need a rebuild, which takes too long while the source is paused.
+    /// </summary>
     private async Task<LogReplayPlan> FindPathAsync(RestorePoint from, ShardPosition to) =>
         await LogReplayPlan.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots)
             ? path

@@ -15,7 +15,11 @@ namespace AkkaKv.Backup.Copying;
 /// <summary>
 /// Digests one master's snapshot as it arrives. A value's digest is the sum of its parts' hashes, so encodings and the order of tables do not count.
 /// </summary>
-/// <remarks>The digest leaves out data that also differs between a master and its replicas: access times, a HyperLogLog's form and cached estimate, the sign of a zero score, and a stream's counters, delivery times, idle consumers and idempotent ids. A module's value is loaded first, because its saved form differs between servers.</remarks>
+/// <remarks>
+/// The digest leaves out data that also differs between a master and its replicas: access times, a HyperLogLog's form and cached estimate, the sign of a zero
+/// score, and a stream's counters, delivery times, idle consumers and idempotent ids. A module's value is loaded first, because its saved form differs between
+/// servers.
+/// </remarks>
 /// <param name="digests">Receives the digest of each key.</param>
 /// <param name="slots">The master's slots. Its other keys belong to slot moves.</param>
 /// <param name="expiredAtMs">Keys and fields that expire by this Unix time count as absent, because one side may have removed them.</param>

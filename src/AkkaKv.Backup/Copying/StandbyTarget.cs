@@ -4,7 +4,9 @@ using AkkaKv.Backup.Targets;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>The target of a copy, and the restore point of the work archive that the target holds. Nothing is written to the target before there is a point to apply.</summary>
+/// <summary>
+/// The target of a copy, and the restore point of the work archive that the target holds. Nothing is written to the target before there is a point to apply.
+/// </summary>
 /// <param name="loop">The job's event loop.</param>
 /// <param name="target">The cluster that the copy writes to.</param>
 /// <param name="sourceName">The source's description, which every copy from that source writes into the target's mark keys.</param>

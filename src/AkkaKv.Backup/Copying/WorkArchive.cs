@@ -12,7 +12,10 @@ internal sealed class WorkArchive : IAsyncDisposable
 {
     private const long RebaseMinBytes = 1L << 30;
 
-    /// <summary>How much history is kept before the applied restore point. The archive keeps only one of several identical points per second, which may be older than the applied point.</summary>
+    /// <summary>
+    /// How much history is kept before the applied restore point. The archive keeps only one of several identical points per second, which may be older than
+    /// the applied point.
+    /// </summary>
     private const long KeptBeforeMs = 2_000;
 
     private readonly JobEventLoop _loop;

@@ -10,12 +10,14 @@ internal static class BackupJob
     private const long LastFlushMaxMs = 5_000;
 
     public static Task<BackupReport> CreateAsync(
-        JobEventLoop loop, ServerConnectionOptions access, IArchiveStore store, RecorderOptions recorderOptions, JobProgress progress, CancellationToken stop) =>
+        JobEventLoop loop, ServerConnectionOptions access, IArchiveStore store, RecorderOptions recorderOptions, JobProgress progress,
+        CancellationToken stop) =>
         CreateAsync(loop, access, store, recorderOptions, new ArchiveOptions(), progress, stop);
 
     /// <summary>Takes a single backup: one restore point with its own base snapshots.</summary>
     public static async Task<BackupReport> CreateAsync(
-        JobEventLoop loop, ServerConnectionOptions access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress,
+        JobEventLoop loop, ServerConnectionOptions access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions,
+        JobProgress progress,
         CancellationToken stop)
     {
         var finder = new ClusterFinder(loop, access);
@@ -37,7 +39,8 @@ internal static class BackupJob
 
     /// <summary>Runs a continuous backup, which stores restore points until it is stopped.</summary>
     public static async Task FollowAsync(
-        JobEventLoop loop, ServerConnectionOptions access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress,
+        JobEventLoop loop, ServerConnectionOptions access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions,
+        JobProgress progress,
         CancellationToken stop)
     {
         var finder = new ClusterFinder(loop, access);

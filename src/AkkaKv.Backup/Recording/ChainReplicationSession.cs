@@ -102,7 +102,10 @@ internal sealed class ChainReplicationSession(RecordingRun run, ChainRecorder fe
         _dropped.Dispose();
     }
 
-    /// <summary>Whether to retry after a failure. The archive writer throws only after its own retries; a continuous backup then takes a failed base again, but a failed append is final.</summary>
+    /// <summary>
+    /// Whether to retry after a failure. The archive writer throws only after its own retries; a continuous backup then takes a failed base again, but a failed
+    /// append is final.
+    /// </summary>
     private bool MayRetry(BackupException failure) =>
         _stream is null ? run.MayRetry(failure) : failure.IsTransient && _streamingSince is null && (run.IsContinuous || _storingSince is null);
 

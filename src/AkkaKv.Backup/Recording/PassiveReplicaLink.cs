@@ -14,7 +14,9 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
     private const int LineLengthMax = 1024;
     private const long SnapshotSilenceMaxMs = 60_000;
 
-    /// <summary>The interval between keepalive ACKs. It is short, because Redis starts the stream at the first ACK after its snapshot process has ended.</summary>
+    /// <summary>
+    /// The interval between keepalive ACKs. It is short, because Redis starts the stream at the first ACK after its snapshot process has ended.
+    /// </summary>
     private const long KeepAliveMs = 250;
 
     private readonly List<UpstreamEffect> _pieces = [];

@@ -24,7 +24,9 @@ internal sealed class Recorder(
     /// <summary>Takes new base snapshots and adds exactly one restore point. The caller flushes the archive writer.</summary>
     public Task<RestorePoint> RecordOnceAsync(CancellationToken stop) => RunAsync(isContinuous: false, stop);
 
-    /// <summary>Adds restore points until the recorder is stopped. Fails only for a wrong address or login at the start, or when the archive writer fails.</summary>
+    /// <summary>
+    /// Adds restore points until the recorder is stopped. Fails only for a wrong address or login at the start, or when the archive writer fails.
+    /// </summary>
     public Task FollowAsync(CancellationToken stop) => RunAsync(isContinuous: true, stop);
 
     /// <summary>Requests a new base for every shard, one after the other, regardless of the size of its log.</summary>

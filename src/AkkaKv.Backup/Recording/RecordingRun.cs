@@ -61,7 +61,10 @@ internal sealed class RecordingRun(
         }
     }
 
-    /// <summary>Whether to retry after a server's refusal. A missing permission or command before the first restore point is a setup mistake; later it may be a change that an operator will undo.</summary>
+    /// <summary>
+    /// Whether to retry after a server's refusal. A missing permission or command before the first restore point is a setup mistake; later it may be a change
+    /// that an operator will undo.
+    /// </summary>
     public bool MayRetry(BackupException refusal) =>
         LastPoint is not null || !(refusal.Failure is BackupFailureKind.Denied or BackupFailureKind.Usage || IsUnknownCommand(refusal.Message));
 

@@ -121,7 +121,10 @@ internal sealed class StreamScanner(long offset, int database)
         }
     }
 
-    /// <summary>Blanks the values of replicated settings, because they include clear-text passwords and no restore applies them. The length stays, because offsets count bytes.</summary>
+    /// <summary>
+    /// Blanks the values of replicated settings, because they include clear-text passwords and no restore applies them. The length stays, because offsets count
+    /// bytes.
+    /// </summary>
     private static void BlankValues(Span<byte> pairs)
     {
         while (!pairs.IsEmpty)

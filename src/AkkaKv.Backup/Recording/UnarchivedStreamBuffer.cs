@@ -24,7 +24,10 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
 
     public bool CanAppend => _checkpoints.TryPeek(out var next) && (_scanned < _length || next.Offset <= _scanner.Offset);
 
-    /// <summary>Whether to read more of the replication stream. Only a committed command or transaction may exceed the read-ahead limit, because it must be appended whole.</summary>
+    /// <summary>
+    /// Whether to read more of the replication stream. Only a committed command or transaction may exceed the read-ahead limit, because it must be appended
+    /// whole.
+    /// </summary>
     public bool WantsInput => _length < ReadAheadBytes || (IsBehind && !CanAppend);
 
     public bool Awaits(Checkpoint checkpoint) => _checkpoints.Contains(checkpoint);
@@ -49,7 +52,9 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
         _length += bytes.Length;
     }
 
-    /// <summary>Appends part of the stream towards the next checkpoint, and returns the checkpoint if it was reached. Requires <see cref="CanAppend"/>.</summary>
+    /// <summary>
+    /// Appends part of the stream towards the next checkpoint, and returns the checkpoint if it was reached. Requires <see cref="CanAppend"/>.
+    /// </summary>
     public Checkpoint? Append(ChainLog log, IArchiveWriter writer)
     {
         var next = _checkpoints.Peek();

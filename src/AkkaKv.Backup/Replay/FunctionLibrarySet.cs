@@ -19,7 +19,8 @@ internal sealed class FunctionLibrarySet
 
     public int Count => _sources.Count;
 
-    public FunctionLibrarySet With(IEnumerable<byte[]> sources) => new(_sources.SetItems(sources.Select(source => KeyValuePair.Create(NameOf(source), source))));
+    public FunctionLibrarySet With(IEnumerable<byte[]> sources) =>
+        new(_sources.SetItems(sources.Select(source => KeyValuePair.Create(NameOf(source), source))));
 
     /// <summary>Merges two sets of function libraries. If both have a library of the same name, this set's library is kept.</summary>
     public FunctionLibrarySet Union(FunctionLibrarySet other) => new(other._sources.SetItems(_sources));

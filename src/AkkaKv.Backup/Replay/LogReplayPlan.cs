@@ -7,7 +7,10 @@ namespace AkkaKv.Backup.Replay;
 /// <param name="Steps">The non-empty log ranges to replay, in stream order.</param>
 internal sealed record LogReplayPlan(ShardPosition Start, IReadOnlyList<(string ChainId, long From, long To)> Steps)
 {
-    /// <summary>Finds the log ranges from a restore point to a later shard position. Returns null if the history does not continue, or the archive no longer has all of it.</summary>
+    /// <summary>
+    /// Finds the log ranges from a restore point to a later shard position. Returns null if the history does not continue, or the archive no longer has all of
+    /// it.
+    /// </summary>
     public static async Task<LogReplayPlan?> FindAsync(IArchiveReader archive, RestorePoint from, ShardPosition to, CancellationToken stop)
     {
         var steps = new List<(string ChainId, long From, long To)>();

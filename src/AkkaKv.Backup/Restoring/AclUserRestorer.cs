@@ -6,7 +6,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>Restores the ACL users of a restore point on a target. It removes no user, and never changes users on which the target or this tool depend.</summary>
+/// <summary>
+/// Restores the ACL users of a restore point on a target. It removes no user, and never changes users on which the target or this tool depend.
+/// </summary>
 internal sealed class AclUserRestorer
 {
     private readonly List<OwnedArguments> _commands = [];

@@ -178,7 +178,10 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return false;
     }
 
-    /// <summary>Finds the position of the first flush that the restore must leave out, if the given shard position includes such a flush. A new base snapshot may already have the flush's effect.</summary>
+    /// <summary>
+    /// Finds the position of the first flush that the restore must leave out, if the given shard position includes such a flush. A new base snapshot may
+    /// already have the flush's effect.
+    /// </summary>
     private async Task<ShardPosition?> FindFlushAsync(ShardPosition position, CancellationToken stop, long withinMs = long.MaxValue)
     {
         var chain = await archive.FindChainAsync(position.ChainId, stop);

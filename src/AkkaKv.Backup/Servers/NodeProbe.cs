@@ -80,7 +80,8 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
         var reply = await connection.CallAsync(["CHECKPOINT", "NODES"], stop);
         if (reply.IsError && reply.Text.StartsWith("ERR unknown", StringComparison.Ordinal))
         {
-            // The server runs an earlier release, whose data nodes refuse this client id and whose routers refuse the command. The replicas in INFO lead to the masters behind a router.
+            // The server runs an earlier release, whose data nodes refuse this client id and whose routers refuse the command. The replicas in INFO lead to the
+            // masters behind a router.
             return view with { IsRouter = (await connection.CallAsync(["CLIENT", "ROUTED", "0"], stop)).Text.Contains("router", StringComparison.Ordinal) };
         }
 
@@ -101,7 +102,10 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
         };
     }
 
-    /// <summary>Parses CLUSTER NODES, whose lines are: id, address@bus, flags, master's id, ping, pong, epoch, link, slots. Redis names the TLS ports to a client that uses TLS.</summary>
+    /// <summary>
+    /// Parses CLUSTER NODES, whose lines are: id, address@bus, flags, master's id, ping, pong, epoch, link, slots. Redis names the TLS ports to a client that
+    /// uses TLS.
+    /// </summary>
     private static NodeView ReadClusterNodes(NodeView view, string text)
     {
         var rows = text.Split('\n').Select(line => line.TrimEnd().Split(' ')).Where(row => row.Length >= 8 && !Has(row, "handshake")).ToList();

@@ -38,7 +38,8 @@ internal static class SentinelProbe
     }
 
     /// <summary>Listens to a master's hello channel for a while, and reports each sentinel with its name for that master.</summary>
-    public static async Task ListenAsync(JobEventLoop loop, ServerConnectionOptions access, HostPort master, Action<HostPort, string> heard, CancellationToken stop)
+    public static async Task ListenAsync(
+        JobEventLoop loop, ServerConnectionOptions access, HostPort master, Action<HostPort, string> heard, CancellationToken stop)
     {
         const string channel = "__sentinel__:hello";
         try

@@ -118,7 +118,10 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
         }
     }
 
-    /// <summary>Checks a command against the target's limits: after a failed SELECT a transaction would continue in the wrong database, and an oversized request ends the connection.</summary>
+    /// <summary>
+    /// Checks a command against the target's limits: after a failed SELECT a transaction would continue in the wrong database, and an oversized request ends
+    /// the connection.
+    /// </summary>
     private static void CheckLimits(TargetShard shard, CommandBatch batch, int index)
     {
         if (batch[index].Database >= shard.Facts.Databases)

@@ -121,7 +121,9 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         }
     }
 
-    /// <summary>Sets the target's search indexes. Sends nothing if nothing changes, so that data without indexes can also go to a release without search.</summary>
+    /// <summary>
+    /// Sets the target's search indexes. Sends nothing if nothing changes, so that data without indexes can also go to a release without search.
+    /// </summary>
     public async Task SetIndexesAsync(IndexSet indexes, CancellationToken stop)
     {
         if (indexes.Count > 0 || (!_options.KeepsOtherIndexes && await HasIndexesAsync(stop)))

@@ -12,7 +12,9 @@ namespace AkkaKv.Backup.Targets;
 /// <summary>Encoded commands with their slots. They are assigned to shards only when they are sent, since slots may move until then.</summary>
 internal sealed class CommandBatch
 {
-    /// <summary>The size at which a batch is full. A master executes its share of a batch without interruption, which takes a few milliseconds at this size.</summary>
+    /// <summary>
+    /// The size at which a batch is full. A master executes its share of a batch without interruption, which takes a few milliseconds at this size.
+    /// </summary>
     private const int FullBytes = 512 * 1024;
     private const int FullCount = 4096;
 
@@ -170,7 +172,10 @@ internal sealed class CommandBatch
         }
     }
 
-    /// <summary>Splits a multi-key command into one command per slot. The writes to one key stay together, because the command may check them all before it applies the first.</summary>
+    /// <summary>
+    /// Splits a multi-key command into one command per slot. The writes to one key stay together, because the command may check them all before it applies the
+    /// first.
+    /// </summary>
     private void AddBySlot(int database, in Arguments command, int width)
     {
         var keys = new List<(int Slot, int Position)>(_keys.Count);

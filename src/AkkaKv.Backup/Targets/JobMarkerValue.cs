@@ -64,7 +64,8 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
         var isUnchanged = areAllThere && shards.All(shard => shard.Facts.Imports)
             && first.Suspension?.Keys == shards.Sum(shard => shard.Facts.Keys) - marks.Count
             && marks.All(mark => mark.Run == first.Run && mark.Suspension == first.Suspension);
-        return new UnfinishedJobMarker(first.Job, first.Description, isUnchanged ? first.Suspension?.Position : null, areAllThere && marks.All(mark => mark.IsComplete));
+        return new UnfinishedJobMarker(
+            first.Job, first.Description, isUnchanged ? first.Suspension?.Position : null, areAllThere && marks.All(mark => mark.IsComplete));
     }
 
     public override string ToString()

@@ -37,7 +37,10 @@ internal sealed class KeyRemoval(TargetMasters masters, TargetOwnership claim, B
         shard => database >= shard.Facts.Databases ? new() : new ShardTransaction().With(database ?? 0, database is null ? "FLUSHALL" : "FLUSHDB", "ASYNC"),
         stop);
 
-    /// <summary>Scans one shard's database and removes the selected keys. Ends early if the connection is replaced, because a cursor is valid only for one master and its slots.</summary>
+    /// <summary>
+    /// Scans one shard's database and removes the selected keys. Ends early if the connection is replaced, because a cursor is valid only for one master and
+    /// its slots.
+    /// </summary>
     private async Task SweepAsync(TargetShard shard, int database, SlotSet slots, byte[]? glob, CancellationToken stop)
     {
         var batch = new CommandBatch();

@@ -39,7 +39,9 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     /// <summary>The marks of a suspended run whose data the caller may rely on. If they have changed at the start, everything is lost.</summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; set; }
 
-    /// <summary>The error for a target whose mark keys are gone. Only an operator can tell a promoted target from one that has lost the shards with its marks.</summary>
+    /// <summary>
+    /// The error for a target whose mark keys are gone. Only an operator can tell a promoted target from one that has lost the shards with its marks.
+    /// </summary>
     public static BackupException MarksAreGone(string job) => new(
         BackupFailureKind.InUse,
         $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: "
@@ -230,7 +232,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>Interrupts an earlier run that is still writing, which would otherwise win every race for its mark. XX keeps a late duplicate from marking a finished target.</summary>
+    /// <summary>
+    /// Interrupts an earlier run that is still writing, which would otherwise win every race for its mark. XX keeps a late duplicate from marking a finished
+    /// target.
+    /// </summary>
     private async Task<string> InterruptAsync(TargetShard shard, string key, CancellationToken stop)
     {
         var value = NextValue();
@@ -254,7 +259,9 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
             foreach (var (key, value) in surplus)
             {
                 // DELIFEQ makes a late duplicate of the deletion harmless. An earlier run's mark needs DEL, because that run may keep changing the value.
-                await masters.OwnerOf(key).Connection.RequireAsync(JobMarkerValue.Parse(value).Run == _identity.Run ? ["DELIFEQ", key, value] : ["DEL", key], stop);
+                await masters.OwnerOf(key).Connection.RequireAsync(JobMarkerValue.Parse(value).Run == _identity.Run
+                    ? ["DELIFEQ", key, value]
+                    : ["DEL", key], stop);
             }
         }
     }

@@ -7,7 +7,8 @@ namespace AkkaKv.Backup.Targets;
 /// <param name="Mark">The mark of an unfinished restore or copy; null if there is none.</param>
 /// <param name="Users">The names of the users of any master, in Latin-1.</param>
 /// <param name="ProtectedUsers">Users whose change could lock out this tool or the replicas.</param>
-internal sealed record TargetState(long Keys, int Shards, int Databases, UnfinishedJobMarker? Mark, IReadOnlyList<string> Users, IReadOnlyList<string> ProtectedUsers);
+internal sealed record TargetState(
+    long Keys, int Shards, int Databases, UnfinishedJobMarker? Mark, IReadOnlyList<string> Users, IReadOnlyList<string> ProtectedUsers);
 
 /// <summary>A restore or copy that is running or was interrupted.</summary>
 /// <param name="Job">The kind of job: "restore" or "copy".</param>

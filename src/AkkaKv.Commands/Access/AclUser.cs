@@ -33,7 +33,10 @@ internal sealed class AclUser
     /// <summary>Whether any password is accepted (nopass).</summary>
     public bool NeedsNoPassword { get; set; }
 
-    /// <summary>The user's flag: true for sanitize-payload, false for skip-sanitize-payload, null for neither. AkkaKv always checks payloads; the flag is kept only because Redis shows it.</summary>
+    /// <summary>
+    /// The user's flag: true for sanitize-payload, false for skip-sanitize-payload, null for neither. AkkaKv always checks payloads; the flag is kept only
+    /// because Redis shows it.
+    /// </summary>
     public bool? SanitizesPayload { get; set; }
 
     /// <summary>SHA-256 of the passwords, as 64 hexadecimal digits.</summary>

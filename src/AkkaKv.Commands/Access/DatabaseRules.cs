@@ -40,7 +40,10 @@ internal static class DatabaseRules
     /// <summary>Formats the ACL rule that allows exactly the given databases.</summary>
     public static string Describe(int[] databases) => databases.Length == 0 ? "resetdbs" : Prefix + string.Join(',', databases);
 
-    /// <summary>Returns the index of the argument that names a forbidden database; 0 if the request uses a forbidden database without naming it; -1 if the request may run.</summary>
+    /// <summary>
+    /// Returns the index of the argument that names a forbidden database; 0 if the request uses a forbidden database without naming it; -1 if the request may
+    /// run.
+    /// </summary>
     /// <param name="allowed">The allowed databases, sorted.</param>
     /// <param name="row">The request's command.</param>
     /// <param name="request">The request to check.</param>

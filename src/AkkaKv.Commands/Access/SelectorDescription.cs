@@ -26,7 +26,10 @@ internal static class SelectorDescription
     /// <summary>Formats a selector's channel patterns as ACL rules.</summary>
     public static string Channels(AclSelector selector) => selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel));
 
-    /// <summary>Formats a selector's command rules. Rules for unimplemented commands cannot be computed, and their order matters to a server that has those commands, so they stay as given. So do rules for modules: Redis 7.0 has no categories for them.</summary>
+    /// <summary>
+    /// Formats a selector's command rules. Rules for unimplemented commands cannot be computed, and their order matters to a server that has those commands, so
+    /// they stay as given. So do rules for modules: Redis 7.0 has no categories for them.
+    /// </summary>
     public static string Commands(AclSelector selector, AclRuleFormat form)
     {
         if (form != AclRuleFormat.Given && !selector.Given.NamesNonCoreCommands)

@@ -15,13 +15,22 @@ namespace AkkaKv.Commands.Cluster;
 /// </remarks>
 public sealed class ClusterSettingsWait : ISessionHost
 {
-    /// <summary>How long to wait for the cluster's settings in the stream from a master of an earlier release, which does not answer a request for them. It sends them at the start of the replication stream or of a slot import, which takes far less time.</summary>
+    /// <summary>
+    /// How long to wait for the cluster's settings in the stream from a master of an earlier release, which does not answer a request for them. It sends them
+    /// at the start of the replication stream or of a slot import, which takes far less time.
+    /// </summary>
     private const long StreamMs = 3_000;
 
-    /// <summary>How long a master that started without waiting keeps requesting the cluster's settings. It may have replaced a lost shard, or lost the settings in a restart.</summary>
+    /// <summary>
+    /// How long a master that started without waiting keeps requesting the cluster's settings. It may have replaced a lost shard, or lost the settings in a
+    /// restart.
+    /// </summary>
     private const long AskOnMs = 5_000;
 
-    /// <summary>How long a master keeps requesting the cluster's settings if other shards own slots. A killed node reaches those shards only after it rejoins the cluster, which can be slow.</summary>
+    /// <summary>
+    /// How long a master keeps requesting the cluster's settings if other shards own slots. A killed node reaches those shards only after it rejoins the
+    /// cluster, which can be slow.
+    /// </summary>
     private const long AskOthersMs = 300_000;
 
     private bool _isReceived;
@@ -91,7 +100,10 @@ public sealed class ClusterSettingsWait : ISessionHost
         End(engine);
     }
 
-    /// <summary>Whether a command must be refused while the node waits for the cluster's settings. Commands that nodes, sentinels and redis-cli need to set up a cluster are served.</summary>
+    /// <summary>
+    /// Whether a command must be refused while the node waits for the cluster's settings. Commands that nodes, sentinels and redis-cli need to set up a cluster
+    /// are served.
+    /// </summary>
     internal bool Refuses(CommandEngine engine, ClientSession session, CommandRow row, CommandFlags flags)
     {
         // A replica refuses a router with READONLY, which makes the router ask the master instead.
@@ -103,7 +115,8 @@ public sealed class ClusterSettingsWait : ISessionHost
         // A node without a cluster view has only its own files, and an operator may read the loaded data.
         return (flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
             || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || (engine.Replication.IsReplica && engine.Replication.IsMasterLinkUp)))
-            || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor" && (session.IsRouted || !ProtectedFeatureAccess.Local.Allows(session)));
+            || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor"
+                && (session.IsRouted || !ProtectedFeatureAccess.Local.Allows(session)));
     }
 
     void ISessionHost.OutputReady()

@@ -34,7 +34,9 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
             .Where(slot => !cluster.Owns(slot) && !Proofs.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)
         : [];
 
-    /// <summary>Whether the node may hold keys of other shards' slots. False on most masters, which can then skip counting them; a replica can receive them at any time.</summary>
+    /// <summary>
+    /// Whether the node may hold keys of other shards' slots. False on most masters, which can then skip counting them; a replica can receive them at any time.
+    /// </summary>
     private bool MayHaveAny => _hasAny || _needsRecheck || engine.Replication.IsReplica;
 
     /// <summary>Schedules a recheck for foreign keys after a change to the slot map, the role, the removal proofs or the data set.</summary>

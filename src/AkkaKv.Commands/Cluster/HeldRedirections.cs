@@ -12,7 +12,10 @@ namespace AkkaKv.Commands.Cluster;
 /// </remarks>
 internal sealed class HeldRedirections(CommandEngine engine)
 {
-    /// <summary>The longest time that a request waits for a redirection. A cluster view that takes longer may never arrive, and client libraries give up after about five seconds.</summary>
+    /// <summary>
+    /// The longest time that a request waits for a redirection. A cluster view that takes longer may never arrive, and client libraries give up after about
+    /// five seconds.
+    /// </summary>
     private const long WaitMaxMs = 2_000;
 
     private long? _unsettledSince;
@@ -21,7 +24,10 @@ internal sealed class HeldRedirections(CommandEngine engine)
     /// <summary>Whether a request that would get this error waits instead, as <see cref="Sessions.BlockedBySlotMove"/>.</summary>
     public bool Holds(ReadOnlySpan<byte> error) => _isHolding && SlotOwnershipCheck.IsRedirection(error);
 
-    /// <summary>Rechecks whether redirections must be held, after a change of role or cluster view and periodically. <see cref="BlockedSessions.ResumeReady"/> then resumes the released requests.</summary>
+    /// <summary>
+    /// Rechecks whether redirections must be held, after a change of role or cluster view and periodically. <see cref="BlockedSessions.ResumeReady"/> then
+    /// resumes the released requests.
+    /// </summary>
     public void Update(long nowMs)
     {
         bool isUnsettled = engine.Cluster is { Bootstrap: null, ShardName.Length: > 0 } cluster

@@ -9,7 +9,10 @@ namespace AkkaKv.Commands.Cluster;
 /// Marks the writes in the replication stream that only copy or remove keys for a slot move, so that replicas publish no keyspace events for them. A replica
 /// cannot infer this from its slot map, which is not part of the stream and may be ahead of it or behind.
 /// </summary>
-/// <remarks>A slot-move mark applies to the next write or transaction. It is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier releases ignore.</remarks>
+/// <remarks>
+/// A slot-move mark applies to the next write or transaction. It is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier releases
+/// ignore.
+/// </remarks>
 internal sealed class SlotMoveMarks(CommandEngine engine)
 {
     private static readonly OwnedArguments Mark = new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), "slot-move"u8.ToArray());

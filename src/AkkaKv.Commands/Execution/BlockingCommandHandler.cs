@@ -3,8 +3,8 @@ using AkkaKv.Keyspace;
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>
-/// How a command blocked on keys (BLPOP, BZPOPMIN, XREAD) resumes. A handler that finds no data passes one to <see cref="BlockingCommandExtensions.TryWaitForKeys"/>.
-/// It may be a shared instance, or hold per-request state such as a stream's last id.
+/// How a command blocked on keys (BLPOP, BZPOPMIN, XREAD) resumes. A handler that finds no data passes one to
+/// <see cref="BlockingCommandExtensions.TryWaitForKeys"/>. It may be a shared instance, or hold per-request state such as a stream's last id.
 /// </summary>
 /// <remarks>
 /// Every method gets the blocked session's context: its request in <see cref="CommandContext.Args"/>, its row, its reply and its database. Changes are
@@ -24,6 +24,9 @@ public abstract class BlockingCommandHandler
     /// </summary>
     public abstract bool Serve(CommandContext context, ReadOnlySpan<byte> key);
 
-    /// <summary>Called when the awaited <paramref name="key"/> was removed or now holds another type (for XREADGROUP, its group is gone). Returns true if the wait was ended with a reply.</summary>
+    /// <summary>
+    /// Called when the awaited <paramref name="key"/> was removed or now holds another type (for XREADGROUP, its group is gone). Returns true if the wait was
+    /// ended with a reply.
+    /// </summary>
     public virtual bool OnKeyLost(CommandContext context, ReadOnlySpan<byte> key) => false;
 }

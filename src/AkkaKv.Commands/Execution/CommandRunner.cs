@@ -57,7 +57,9 @@ internal sealed class CommandRunner
     /// <summary>When the last request's command ended, by <see cref="Host.IServerControl.TimestampNanoseconds"/>; 0 if none ran.</summary>
     public long EndedAtNanoseconds => _endedAt;
 
-    /// <summary>Starts timing a request. If it directly <paramref name="follows"/> another request, its timing starts where the previous command ended.</summary>
+    /// <summary>
+    /// Starts timing a request. If it directly <paramref name="follows"/> another request, its timing starts where the previous command ended.
+    /// </summary>
     public void Begin(bool follows)
     {
         if (!follows)
@@ -129,7 +131,8 @@ internal sealed class CommandRunner
         }
         finally
         {
-            // End the group even after an internal error: the earlier commands have changed the store, and the next request must not become part of this transaction.
+            // End the group even after an internal error: the earlier commands have changed the store, and the next request must not become part of this
+            // transaction.
             _propagation.EndGroup();
             _propagation.Suppress();
             _context.IsInTransaction = false;

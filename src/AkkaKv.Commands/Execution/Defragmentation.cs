@@ -82,7 +82,9 @@ internal sealed class Defragmentation(CommandEngine engine)
         }
     }
 
-    /// <summary>The percentage of time to spend on defragmentation. As in Redis, it grows with the wasted memory between the lower and the upper threshold.</summary>
+    /// <summary>
+    /// The percentage of time to spend on defragmentation. As in Redis, it grows with the wasted memory between the lower and the upper threshold.
+    /// </summary>
     private int Effort()
     {
         ServerSettings settings = engine.Settings;

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>Records the sender and time of a FLUSHALL or FLUSHDB in the log and, for backups, in the replication stream.</summary>
-/// <remarks>In the replication stream a flush is marked by a capability (<c>REPLCONF capa "flush TIME CLIENT"</c>), which Redis and earlier releases ignore. The append-only file does not get the mark.</remarks>
+/// <remarks>
+/// In the replication stream a flush is marked by a capability (<c>REPLCONF capa "flush TIME CLIENT"</c>), which Redis and earlier releases ignore. The
+/// append-only file does not get the mark.
+/// </remarks>
 internal static class FlushNotice
 {
     private const int NameLengthMax = 100;

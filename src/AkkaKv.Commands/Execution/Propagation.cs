@@ -111,7 +111,10 @@ public sealed class Propagation
     /// <summary>Does not propagate the running command itself, only commands added with <see cref="Add(int, int)"/>.</summary>
     internal void Suppress() => _mode = PropagationMode.Never;
 
-    /// <summary>Makes the running command propagate with argument <paramref name="index"/> rewritten as <paramref name="value"/> in decimal. The "(" of an exclusive bound stays.</summary>
+    /// <summary>
+    /// Makes the running command propagate with argument <paramref name="index"/> rewritten as <paramref name="value"/> in decimal. The "(" of an exclusive
+    /// bound stays.
+    /// </summary>
     internal void Respell(int index, double value)
     {
         if (_mode == PropagationMode.IfChanged)
@@ -146,7 +149,9 @@ public sealed class Propagation
         Flush();
     }
 
-    /// <summary>Begins a command to propagate, with <paramref name="argumentCount"/> arguments that are then added by <see cref="AddArgument(ReadOnlySpan{byte})"/>.</summary>
+    /// <summary>
+    /// Begins a command to propagate, with <paramref name="argumentCount"/> arguments that are then added by <see cref="AddArgument(ReadOnlySpan{byte})"/>.
+    /// </summary>
     internal void Add(int database, int argumentCount) => Add(database, argumentCount, IsEnabled);
 
     /// <summary>

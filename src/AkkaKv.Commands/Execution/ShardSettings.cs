@@ -34,7 +34,9 @@ internal sealed class ShardSettings(CommandEngine engine)
         ? $"ERR '{parameter}' is a per-node setting and cannot be set through a router; set it on the node itself (the current master is {by.LocalAddress})"
         : null;
 
-    /// <summary>Reads a user name of another node's ACL DELUSER, which may be the password label for its next request; see <see cref="ConfiguredPasswords"/>.</summary>
+    /// <summary>
+    /// Reads a user name of another node's ACL DELUSER, which may be the password label for its next request; see <see cref="ConfiguredPasswords"/>.
+    /// </summary>
     public void ReadLabel(ClientSession by, ReadOnlySpan<byte> name)
     {
         if (IsNode(by))

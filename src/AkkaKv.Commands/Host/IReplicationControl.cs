@@ -55,7 +55,9 @@ public interface IReplicationControl
     /// <summary>The current replication state, for INFO, ROLE and CLIENT.</summary>
     ReplicationFacts GetFacts();
 
-    /// <summary>Runs REPLICAOF: makes this server a replica of the given address, or a master if <paramref name="host"/> is null. Returns an error's text, or null.</summary>
+    /// <summary>
+    /// Runs REPLICAOF: makes this server a replica of the given address, or a master if <paramref name="host"/> is null. Returns an error's text, or null.
+    /// </summary>
     string? ReplicaOf(string? host, int port);
 
     /// <summary>REPLICAOF with an address, from this session: an operator may name a master of another cluster, a sentinel may not.</summary>
@@ -126,7 +128,9 @@ public sealed record MasterLinkFacts
     /// <summary>The master's port.</summary>
     public required int Port { get; init; }
 
-    /// <summary>The state of the link to the master as ROLE shows it: <c>connect</c>, <c>connecting</c>, <c>handshake</c>, <c>sync</c> or <c>connected</c>.</summary>
+    /// <summary>
+    /// The state of the link to the master as ROLE shows it: <c>connect</c>, <c>connecting</c>, <c>handshake</c>, <c>sync</c> or <c>connected</c>.
+    /// </summary>
     public required string State { get; init; }
 
     /// <summary>Seconds since anything came from the master; -1 without a link.</summary>

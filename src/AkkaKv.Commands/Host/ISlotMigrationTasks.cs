@@ -17,6 +17,8 @@ public interface ISlotMigrationTasks
     /// <summary>Begins the slot move that another master has requested. Returns an error, or null.</summary>
     string? BeginExport(string taskId, IReadOnlyList<SlotRange> slots, string targetShard);
 
-    /// <summary>Cancels a slot migration task, or all tasks if the id is null, unless the sentinels are already deciding the move. Returns the number cancelled.</summary>
+    /// <summary>
+    /// Cancels a slot migration task, or all tasks if the id is null, unless the sentinels are already deciding the move. Returns the number cancelled.
+    /// </summary>
     int Cancel(string? taskId);
 }

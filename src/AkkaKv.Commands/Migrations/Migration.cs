@@ -81,6 +81,8 @@ internal sealed class MigratingKey(byte[] name)
 {
     public byte[] Name { get; } = name;
 
-    /// <summary>Whether the migrating key was changed after it was sent, by a command that does not name its keys, so that the target has an old value.</summary>
+    /// <summary>
+    /// Whether the migrating key was changed after it was sent, by a command that does not name its keys, so that the target has an old value.
+    /// </summary>
     public bool IsChanged { get; set; }
 }

@@ -129,7 +129,10 @@ public static class KeyspaceEventLetters
     public static string Format(KeyspaceEvents events) =>
         ((events | KeyspaceEvents.Array).HasFlag(KeyspaceEvents.All) ? "A" : Select(InAll, events)) + Select("KEmnocSTIV", events);
 
-    /// <summary>Formats keyspace event flags in Redis 8.8's order. Redis omits n, o and c when A is set; AkkaKv keeps them, because CONFIG REWRITE and the shard's other nodes use this text.</summary>
+    /// <summary>
+    /// Formats keyspace event flags in Redis 8.8's order. Redis omits n, o and c when A is set; AkkaKv keeps them, because CONFIG REWRITE and the shard's other
+    /// nodes use this text.
+    /// </summary>
     public static string FormatAsRedis8(KeyspaceEvents events) =>
         (events.HasFlag(KeyspaceEvents.All) ? "A" : Select(InAll, events)) + Select("nocKEmSTIV", events);
 

@@ -7,7 +7,10 @@ namespace AkkaKv.Commands.Parameters;
 /// <summary>The <see cref="ParametersWithoutEffect"/> that Redis 8.8 and Valkey 9.1 have and Redis 7.0 does not.</summary>
 internal static class NewerParametersWithoutEffect
 {
-    /// <summary>valkey-cli reads <c>cluster-databases</c> before it moves a slot. An AkkaKv cluster has all databases, so CONFIG GET shows the value of <c>databases</c> for it.</summary>
+    /// <summary>
+    /// valkey-cli reads <c>cluster-databases</c> before it moves a slot. An AkkaKv cluster has all databases, so CONFIG GET shows the value of <c>databases</c>
+    /// for it.
+    /// </summary>
     public static readonly Setting<int> ClusterDatabases = Row("cluster-databases", Whole(1), 1, Fixed);
 
     public static readonly ConfigParameter[] All =

@@ -73,7 +73,9 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
         return ScriptDigest.TryParse(digits, out ScriptDigest digest) && Find(digest) is { } script ? _foundLast = script : null;
     }
 
-    /// <summary>Finds a cached script by its source; null if there is none. The last script found is compared first, which costs far less than a digest.</summary>
+    /// <summary>
+    /// Finds a cached script by its source; null if there is none. The last script found is compared first, which costs far less than a digest.
+    /// </summary>
     public CachedScript? FindBySource(ReadOnlySpan<byte> source) =>
         _foundLast is { } last && source.SequenceEqual(last.Source) ? last : _foundLast = Find(ScriptDigest.Of(source));
 

@@ -8,7 +8,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>Checks ACL permissions for search indexes. Search commands name no keys, so a user may use an index only with permission for every key that the index could contain.</summary>
+/// <summary>
+/// Checks ACL permissions for search indexes. Search commands name no keys, so a user may use an index only with permission for every key that the index could
+/// contain.
+/// </summary>
 internal static class IndexAccess
 {
     /// <summary>Throws unless one selector of the session's user allows the command, database 0, and all keys with the index's prefixes.</summary>

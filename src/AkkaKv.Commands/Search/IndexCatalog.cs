@@ -30,7 +30,10 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>All search indexes, sorted by name.</summary>
     public IReadOnlyCollection<CatalogEntry> All => _byName.Values;
 
-    /// <summary>Whether indexes keep only their definitions and stay empty. Set for an engine that only replays a file, because the engine that adopts the data builds its own indexes.</summary>
+    /// <summary>
+    /// Whether indexes keep only their definitions and stay empty. Set for an engine that only replays a file, because the engine that adopts the data builds
+    /// its own indexes.
+    /// </summary>
     public bool KeepsOnlyDefinitions { get; set; }
 
     /// <summary>The managed memory that search indexes and cursors use outside the store, in bytes.</summary>

@@ -31,13 +31,18 @@ public sealed class IndexSet
     /// <summary>A message for each definition or command from another server that could not be applied, up to a hundred.</summary>
     public ImmutableList<string> Losses { get; }
 
-    /// <summary>The FT.CREATE and FT.ALIASADD requests that define the set's indexes, as in <see cref="IndexCatalog.GetDefinitionRequests"/>. Equal sets have equal requests.</summary>
+    /// <summary>
+    /// The FT.CREATE and FT.ALIASADD requests that define the set's indexes, as in <see cref="IndexCatalog.GetDefinitionRequests"/>. Equal sets have equal
+    /// requests.
+    /// </summary>
     public IReadOnlyList<byte[][]> Requests => field ??= ChangesFrom(Empty);
 
     internal IEnumerable<IndexDefinition> Definitions => _indexes.Values;
 
     /// <summary>The indexes of an RDB file. An unsupported Redis definition becomes one of the <see cref="Losses"/>.</summary>
-    /// <exception cref="NotSupportedException">An index definition written by AkkaKv is not supported, so a later release wrote it. Leaving it out would lose an acknowledged write.</exception>
+    /// <exception cref="NotSupportedException">
+    /// An index definition written by AkkaKv is not supported, so a later release wrote it. Leaving it out would lose an acknowledged write.
+    /// </exception>
     public static IndexSet Of(SavedIndexes saved)
     {
         IndexSet set = saved.Losses.Aggregate(Empty, (all, loss) => all.WithLoss(loss));

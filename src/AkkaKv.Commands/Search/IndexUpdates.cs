@@ -123,7 +123,9 @@ internal sealed class IndexUpdates(CommandEngine engine)
 
     private static IEnumerable<byte[]> PrefixesOf(CatalogEntry entry) => entry.Definition.Prefixes.Distinct().Select(Encoding.Latin1.GetBytes);
 
-    /// <summary>Runs one step of an index's background work and returns whether more is due. If memory runs out, the work pauses until the cron schedules it again.</summary>
+    /// <summary>
+    /// Runs one step of an index's background work and returns whether more is due. If memory runs out, the work pauses until the cron schedules it again.
+    /// </summary>
     private static bool TryWork(CatalogEntry entry, long nowMs)
     {
         try

@@ -6,7 +6,10 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>Runs search queries. A query that is not done after its first time slice blocks its session, and takes turns with other queries as a job of <see cref="Execution.BackgroundWork"/>.</summary>
+/// <summary>
+/// Runs search queries. A query that is not done after its first time slice blocks its session, and takes turns with other queries as a job of
+/// <see cref="Execution.BackgroundWork"/>.
+/// </summary>
 internal sealed class QueryScheduler(CommandEngine engine)
 {
     /// <summary>The maximum number of queries that run interleaved. Further queries wait unstarted, so that their memory does not add up.</summary>
@@ -27,7 +30,9 @@ internal sealed class QueryScheduler(CommandEngine engine)
     /// <summary>The memory for the rows and groups of all running queries. It does not count towards maxmemory, so that a query evicts no keys.</summary>
     public QueryMemory Memory { get; } = new();
 
-    /// <summary>Runs a query's steps to answer the running command, now or later. In a transaction or script nothing else may run, so all steps run at once there.</summary>
+    /// <summary>
+    /// Runs a query's steps to answer the running command, now or later. In a transaction or script nothing else may run, so all steps run at once there.
+    /// </summary>
     /// <param name="context">The context of the search command.</param>
     /// <param name="entry">The index that must be complete before the first step; null if none is read.</param>
     /// <param name="timeoutMs">The query's timeout in milliseconds; 0 for no limit, null for the server's setting.</param>

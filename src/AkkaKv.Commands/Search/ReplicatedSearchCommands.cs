@@ -25,7 +25,9 @@ public sealed class ReplicatedSearchCommands
     /// <summary>Whether a command name belongs to a search module.</summary>
     public static bool IsCommand(ReadOnlySpan<byte> name) => name is [(byte)'_', .. var rest] ? HasPrefix(rest) : HasPrefix(name);
 
-    /// <summary>The log message for a search command that a master has executed and this server has skipped. It names the command's index, alias, dictionary or key.</summary>
+    /// <summary>
+    /// The log message for a search command that a master has executed and this server has skipped. It names the command's index, alias, dictionary or key.
+    /// </summary>
     internal static string DescribeLoss(in Arguments command, string reason) =>
         $"The search command {IncompatibleKey.Quote(command[0])} for {IncompatibleKey.Quote(command.Count > 1 ? command[1] : [])} is left out: "
             + $"{reason.ReplaceLineEndings(" ")}";

@@ -23,7 +23,10 @@ public struct OutputLimitGuard
     /// <summary>Whether a client's unsent output exceeds the soft limit, so that the limit's timer runs.</summary>
     public static bool IsBeyondSoftLimit(in ClientOutputLimit limit, long unsentBytes) => limit.SoftBytes > 0 && unsentBytes - FreeBytes > limit.SoftBytes;
 
-    /// <summary>Whether a client must be disconnected for its unsent output. Call several times a second while the client exceeds a limit, even if nothing is sent to it.</summary>
+    /// <summary>
+    /// Whether a client must be disconnected for its unsent output. Call several times a second while the client exceeds a limit, even if nothing is sent to
+    /// it.
+    /// </summary>
     public bool MustDisconnect(in ClientOutputLimit limit, long unsentBytes, long nowMs)
     {
         if (IsBeyondHardLimit(limit, unsentBytes))

@@ -15,7 +15,9 @@ internal sealed class HeaviestKeys
 
     private readonly KeyWeightCounter[] _counters = new KeyWeightCounter[CountersPerBucket << BucketBits];
 
-    /// <summary>Hashes a key with FNV-1a, mixed so that the high bits depend on the last bytes too. There is no seed, so that simulations are reproducible.</summary>
+    /// <summary>
+    /// Hashes a key with FNV-1a, mixed so that the high bits depend on the last bytes too. There is no seed, so that simulations are reproducible.
+    /// </summary>
     public static ulong Hash(ReadOnlySpan<byte> key)
     {
         ulong hash = 14695981039346656037;

@@ -20,7 +20,9 @@ public sealed record KeySpec
     /// <summary>How to find the keys from the starting position.</summary>
     public required KeyFinder Find { get; init; }
 
-    /// <summary>Creates a key specification for a range of keys from position <paramref name="first"/> on; <see cref="KeyRange"/> explains the other parameters.</summary>
+    /// <summary>
+    /// Creates a key specification for a range of keys from position <paramref name="first"/> on; <see cref="KeyRange"/> explains the other parameters.
+    /// </summary>
     public static KeySpec Range(string flags, int first, int last = 0, int step = 1, int limit = 0) =>
         new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new KeyRange(last, step, limit) };
 
@@ -50,7 +52,10 @@ public sealed record KeyStartUnknown : KeyStartSearch;
 /// <summary>How to find a command's keys from their starting position.</summary>
 public abstract record KeyFinder;
 
-/// <summary>The keys are every <paramref name="Step"/>th argument up to <paramref name="Last"/>, which is relative to the starting position, or to the end if negative. If <paramref name="Last"/> is -1 and <paramref name="Limit"/> is above 1, only 1/<paramref name="Limit"/> of the remaining arguments are keys.</summary>
+/// <summary>
+/// The keys are every <paramref name="Step"/>th argument up to <paramref name="Last"/>, which is relative to the starting position, or to the end if negative.
+/// If <paramref name="Last"/> is -1 and <paramref name="Limit"/> is above 1, only 1/<paramref name="Limit"/> of the remaining arguments are keys.
+/// </summary>
 public sealed record KeyRange(int Last, int Step, int Limit) : KeyFinder;
 
 /// <summary>

@@ -57,7 +57,9 @@ public enum ReplyMergeMode
     /// <summary>The merged reply is the smallest of the shards' numbers; for arrays, the smallest at each index.</summary>
     Minimum,
 
-    /// <summary>Errors are ignored if at least one shard succeeds. The merged reply is the sum of the remaining numbers, or else the first remaining reply.</summary>
+    /// <summary>
+    /// Errors are ignored if at least one shard succeeds. The merged reply is the sum of the remaining numbers, or else the first remaining reply.
+    /// </summary>
     OneSucceeds,
 
     /// <summary>The merged reply is one array with the elements of all shards' replies.</summary>
@@ -200,7 +202,9 @@ internal static class RoutingRules
 
     public static RoutingRule ChangeIndexes { get; } = new(RoutingTarget.IndexDefinitions) { Changes = true };
 
-    /// <summary>The routing rule for FT.CURSOR. A read advances the cursor, so if a router repeated a read whose reply was lost, the client would miss rows.</summary>
+    /// <summary>
+    /// The routing rule for FT.CURSOR. A read advances the cursor, so if a router repeated a read whose reply was lost, the client would miss rows.
+    /// </summary>
     public static RoutingRule ByQueryCursor { get; } = new(RoutingTarget.QueryCursor) { Changes = true };
 
     public static RoutingRule Owners(ReplyMergeMode merge) => new(RoutingTarget.Owners, merge);

@@ -93,7 +93,10 @@ public static class GlobPattern
         }
     }
 
-    /// <summary>Matches one byte against a bracketed set in a glob pattern. The set ends at <c>]</c> or at the pattern's end; a range may be written backwards; an escaped byte keeps its case.</summary>
+    /// <summary>
+    /// Matches one byte against a bracketed set in a glob pattern. The set ends at <c>]</c> or at the pattern's end; a range may be written backwards; an
+    /// escaped byte keeps its case.
+    /// </summary>
     private static bool MatchesSet(ReadOnlySpan<byte> pattern, ref int position, byte value, bool ignoreCase)
     {
         int at = position + 1;
@@ -132,7 +135,9 @@ public static class GlobPattern
         return true;
     }
 
-    /// <summary>Whether a byte is in a glob pattern's range. Bytes above 127 sort first, because Redis compares plain C chars, which are usually signed.</summary>
+    /// <summary>
+    /// Whether a byte is in a glob pattern's range. Bytes above 127 sort first, because Redis compares plain C chars, which are usually signed.
+    /// </summary>
     private static bool InRange(byte first, byte last, byte value, bool ignoreCase)
     {
         (sbyte low, sbyte high) = ((sbyte)first, (sbyte)last);

@@ -25,7 +25,8 @@ internal static class ShardReassignment
 
         new ShardAssignmentFile(disk, settings.StateDirectory).Change(change.Shard, settings.Values);
 
-        // A node that an operator has removed leaves the cluster, as after the CLUSTER RESET that redis-cli sends it in Redis. A voter stays, because the cluster needs its sentinels.
+        // A node that an operator has removed leaves the cluster, as after the CLUSTER RESET that redis-cli sends it in Redis. A voter stays, because the
+        // cluster needs its sentinels.
         if (change is { Shard: null, IsByOperator: true } && settings.Membership is { IsVoter: false } left)
         {
             disk.Delete(left.Path);

@@ -12,7 +12,10 @@ internal sealed class StateDirectory : IDisposable
 {
     private const string LockName = "lock";
 
-    /// <summary>The name of the file that is locked while an unnamed process chooses its directory, so that two processes that start together choose different directories.</summary>
+    /// <summary>
+    /// The name of the file that is locked while an unnamed process chooses its directory, so that two processes that start together choose different
+    /// directories.
+    /// </summary>
     private const string ChoosingName = ".choosing";
 
     /// <summary>How long to wait for a lock: another process may hold it briefly just to check whether the directory is in use.</summary>
@@ -113,7 +116,10 @@ internal sealed class StateDirectory : IDisposable
         }
     }
 
-    /// <summary>Fsyncs the state directory. The previous process may have ended between a rename and its fsync, and this process must not act on a file that a power loss could revert.</summary>
+    /// <summary>
+    /// Fsyncs the state directory. The previous process may have ended between a rename and its fsync, and this process must not act on a file that a power
+    /// loss could revert.
+    /// </summary>
     private static StateDirectory Synced(IDisk disk, NodeSettings settings, IDiskFile? held)
     {
         try

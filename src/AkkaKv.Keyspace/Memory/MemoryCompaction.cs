@@ -48,7 +48,8 @@ internal sealed unsafe class MemoryCompaction(Database database)
             {
                 var before = Moved + Kept;
                 var pass = new CompactionScanState { Compaction = this };
-                _cursor = TableIteration.Scan(_contents!.Table, _cursor, ref pass, static (ref CompactionScanState it, Entry entry) => it.Compaction.Consider(entry));
+                _cursor = TableIteration.Scan(
+                    _contents!.Table, _cursor, ref pass, static (ref CompactionScanState it, Entry entry) => it.Compaction.Consider(entry));
                 budget -= (int)Math.Max(Moved + Kept - before, 1);
             }
 

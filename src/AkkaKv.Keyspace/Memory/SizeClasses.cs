@@ -16,7 +16,8 @@ internal static class SizeClasses
     /// <summary>Every slab block size is a multiple of this many bytes.</summary>
     public const int Step = 4;
 
-    // Below this many blocks per page, each block count gets its own size class. One more block per page saves at least a twentieth of the memory, and embeddings have these sizes.
+    // Below this many blocks per page, each block count gets its own size class. One more block per page saves at least a twentieth of the memory, and
+    // embeddings have these sizes.
     private const int FewBlocks = 20;
 
     private static readonly ushort[] Sizes = BuildSizes();

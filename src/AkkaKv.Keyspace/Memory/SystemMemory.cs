@@ -94,7 +94,9 @@ internal sealed unsafe partial class SystemMemory : MemorySource
         }
     }
 
-    /// <summary>Linux before 5.14 cannot prefault pages with madvise. There each system page faults separately, which in a virtual machine can cost ten times as much.</summary>
+    /// <summary>
+    /// Linux before 5.14 cannot prefault pages with madvise. There each system page faults separately, which in a virtual machine can cost ten times as much.
+    /// </summary>
     public override void Populate(byte* block, nuint size)
     {
         if (OperatingSystem.IsLinux())

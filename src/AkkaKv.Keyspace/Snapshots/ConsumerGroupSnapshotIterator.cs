@@ -63,7 +63,10 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
         walk.BeforeRemoval();
     }
 
-    /// <summary>Gets the consumer group's next part, of kind <see cref="StreamGroupPartKind.None"/> if this step found nothing. Returns false when the whole group has been visited.</summary>
+    /// <summary>
+    /// Gets the consumer group's next part, of kind <see cref="StreamGroupPartKind.None"/> if this step found nothing. Returns false when the whole group has
+    /// been visited.
+    /// </summary>
     /// <param name="buffer">The buffer that receives the pending entries of the next part.</param>
     /// <param name="part">The next part of the consumer group.</param>
     public bool TryNext(Span<StreamDelivery> buffer, out StreamGroupPart part)
@@ -150,7 +153,8 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
 }
 
 /// <summary>Snapshot iteration over one consumer's pending entries.</summary>
-internal sealed unsafe class ConsumerSnapshotIterator(EntryBlock element, NativeHeap heap) : PendingEntriesSnapshotIterator(element, &ConsumerState.Of(element)->Pending, heap)
+internal sealed unsafe class ConsumerSnapshotIterator(EntryBlock element, NativeHeap heap)
+    : PendingEntriesSnapshotIterator(element, &ConsumerState.Of(element)->Pending, heap)
 {
     /// <summary>The consumer's last-seen time at the snapshot's start, Unix milliseconds.</summary>
     public long SeenAtMs { get; } = ConsumerState.Of(element)->SeenAtMs;

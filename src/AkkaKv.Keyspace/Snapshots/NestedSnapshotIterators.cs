@@ -31,7 +31,8 @@ internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, 
         if (_waiting.Count == 0 && !_isScanned)
         {
             var walks = this;
-            _cursor = TableIteration.Scan(table, _cursor, ref walks, static (ref NestedSnapshotIterators<TWalk> it, Entry element) => it.BeginIfUnseen(element.Block));
+            _cursor = TableIteration.Scan(
+                table, _cursor, ref walks, static (ref NestedSnapshotIterators<TWalk> it, Entry element) => it.BeginIfUnseen(element.Block));
             _isScanned = _cursor == 0;
         }
 

@@ -29,7 +29,10 @@ internal sealed unsafe class ProducerSnapshotIterator(DatabaseContents contents,
         producer.SnapshotMarks ^= bit;
     }
 
-    /// <summary>Looks for the stream's next producer in at most one bucket, so it may find none. The producer is valid until the next call. Returns false when all have been visited.</summary>
+    /// <summary>
+    /// Looks for the stream's next producer in at most one bucket, so it may find none. The producer is valid until the next call. Returns false when all have
+    /// been visited.
+    /// </summary>
     public bool TryNext(ProducersRoot* root, out EntryBlock producer)
     {
         if (!_current.IsNull)

@@ -57,7 +57,10 @@ public readonly ref struct SnapshotPart
     /// <summary>The RDB type that a stream needs.</summary>
     public byte StreamRdbType { get; init; }
 
-    /// <summary>One hash field or set member, if the part is a <see cref="SnapshotPartKind.Element"/> of a hash, set or sorted set. The entry's key is the field or member. Its string value is the field's value, empty for a set, or the score as an 8-byte little-endian double.</summary>
+    /// <summary>
+    /// One hash field or set member, if the part is a <see cref="SnapshotPartKind.Element"/> of a hash, set or sorted set. The entry's key is the field or
+    /// member. Its string value is the field's value, empty for a set, or the score as an 8-byte little-endian double.
+    /// </summary>
     public Entry Element { get; internal init; }
 
     /// <summary>

@@ -45,7 +45,8 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
         (state.Nodes, state.Groups, state.SnapshotLink) = (default, new TableRoot { Count = root->Groups.Count }, 0);
         state.Producers = null;
         *(StreamRoot*)_start.ValueAddress = state;
-        _groups = new NestedSnapshotIterators<ConsumerGroupSnapshotIterator>(contents.Heap, bit, group => new ConsumerGroupSnapshotIterator(group, contents.Heap, bit, heap));
+        _groups = new NestedSnapshotIterators<ConsumerGroupSnapshotIterator>(
+            contents.Heap, bit, group => new ConsumerGroupSnapshotIterator(group, contents.Heap, bit, heap));
     }
 
     /// <summary>Copies a stream node that is about to be changed or freed, if the snapshot has not visited it.</summary>

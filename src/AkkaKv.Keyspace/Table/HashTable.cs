@@ -58,7 +58,9 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     /// </summary>
     public void PrefetchEntries(Span<ulong> hashes) => Prefetch(hashes, EntryEnd);
 
-    /// <summary>Prefetches the elements of a large value that have these hashes. Like <see cref="PrefetchEntries"/>, but fetches fewer bytes because elements are small.</summary>
+    /// <summary>
+    /// Prefetches the elements of a large value that have these hashes. Like <see cref="PrefetchEntries"/>, but fetches fewer bytes because elements are small.
+    /// </summary>
     public void PrefetchElements(Span<ulong> hashes) => Prefetch(hashes, ElementEnd);
 
     /// <summary>Prefetches an element of a large value.</summary>
@@ -176,7 +178,9 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         return array->IsNull ? null : array->Find(hash & array->Mask);
     }
 
-    /// <summary>Selects the old or the new bucket array for a hash without a branch, which in a half-moved table would be mispredicted for every other key.</summary>
+    /// <summary>
+    /// Selects the old or the new bucket array for a hash without a branch, which in a half-moved table would be mispredicted for every other key.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private BucketArray* ArrayOf(ulong hash) => &root->Main + Unsafe.BitCast<bool, byte>((hash & root->Main.Mask) < root->MovedBuckets);
 

@@ -24,7 +24,9 @@ internal sealed class KeyHasher
     }
 
     /// <summary>Computes the seeded 64-bit hash of a key.</summary>
-    /// <remarks>The hash function cannot be precompiled for every processor, so it is optimised at once; otherwise it would run unoptimised during a node's first load.</remarks>
+    /// <remarks>
+    /// The hash function cannot be precompiled for every processor, so it is optimised at once; otherwise it would run unoptimised during a node's first load.
+    /// </remarks>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ulong Hash(ReadOnlySpan<byte> key)
     {

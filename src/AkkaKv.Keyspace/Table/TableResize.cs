@@ -21,7 +21,8 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
     // The load at which a table grows: 6.5 of 9 slots per bucket. About an eighth of the buckets then has an overflow bucket.
     private const int GrowAtEntriesPer2Buckets = 13;
 
-    // A doubling table splits one bucket per this many new entries. The share of entries in overflow buckets then stays below a twelfth; it is a sixteenth when the doubling begins.
+    // A doubling table splits one bucket per this many new entries. The share of entries in overflow buckets then stays below a twelfth; it is a sixteenth when
+    // the doubling begins.
     private const int EntriesPerSplit = 4;
     private const int MergeAtEntriesPerBucket = 5;
     private const int ShrinkFactor = 4;

@@ -12,7 +12,9 @@ internal struct TableRoot
     /// <summary>The table's bucket array, or during a resize the old array. It is allocated with the first entry.</summary>
     public BucketArray Main;
 
-    /// <summary>The bucket array that a resize moves entries to, or none. This field must follow <see cref="Main"/>, because lookups index the two fields.</summary>
+    /// <summary>
+    /// The bucket array that a resize moves entries to, or none. This field must follow <see cref="Main"/>, because lookups index the two fields.
+    /// </summary>
     public BucketArray Target;
 
     /// <summary>How many buckets of <see cref="Main"/> the resize has moved.</summary>

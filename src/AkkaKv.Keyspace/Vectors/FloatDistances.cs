@@ -17,7 +17,10 @@ internal enum FloatDistanceKind : byte
     Squares64,
 }
 
-/// <summary>Computes the distances of a search index's vectors: 1 minus the inner product, or the sum of squared differences. Sums have 64 bits for components of 64 bits and 32 bits otherwise, as in Redis. Their order is fixed, so that every processor gives the same bits.</summary>
+/// <summary>
+/// Computes the distances of a search index's vectors: 1 minus the inner product, or the sum of squared differences. Sums have 64 bits for components of 64
+/// bits and 32 bits otherwise, as in Redis. Their order is fixed, so that every processor gives the same bits.
+/// </summary>
 internal static unsafe class FloatDistances
 {
     private interface IVectorComponentReader<T>
@@ -132,7 +135,10 @@ internal static unsafe class FloatDistances
 
         public static float At(byte* vector, nint index) => (float)((Half*)vector)[index];
 
-        /// <summary>Converts half-precision components to floats, for which .NET has no vector instruction. No step yields a subnormal float, for which some processors need a hundred cycles.</summary>
+        /// <summary>
+        /// Converts half-precision components to floats, for which .NET has no vector instruction. No step yields a subnormal float, for which some processors
+        /// need a hundred cycles.
+        /// </summary>
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public static Vector256<float> From(byte* vector, nint index)
         {

@@ -73,7 +73,9 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         }
     }
 
-    /// <summary>Adds a node from <see cref="Allocate"/> to the graph, and links it to some of the <paramref name="ef"/> nearest nodes (algorithm 1 of the HNSW paper).</summary>
+    /// <summary>
+    /// Adds a node from <see cref="Allocate"/> to the graph, and links it to some of the <paramref name="ef"/> nearest nodes (algorithm 1 of the HNSW paper).
+    /// </summary>
     public void Insert(GraphNode* node, int ef)
     {
         var search = GraphSearch.Current;

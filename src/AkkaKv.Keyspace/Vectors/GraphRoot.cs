@@ -7,7 +7,9 @@ namespace AkkaKv.Keyspace.Vectors;
 /// A hierarchical navigable small world graph (Malkov and Yashunin, 2016). Nothing points at the root, so it may move. <see cref="GraphSearch"/> reads the
 /// graph, and <see cref="GraphEditor"/> changes it.
 /// </summary>
-/// <remarks>Unlike in the HNSW paper, every link goes both ways. Redis's files require that, and it lets a removal find all links to a node without a scan.</remarks>
+/// <remarks>
+/// Unlike in the HNSW paper, every link goes both ways. Redis's files require that, and it lets a removal find all links to a node without a scan.
+/// </remarks>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GraphRoot
 {

@@ -52,7 +52,10 @@ internal sealed unsafe class GraphSearch
         return query;
     }
 
-    /// <summary>Finds approximately the <paramref name="ef"/> nearest nodes that the filter accepts, following the links of at most <paramref name="effort"/> nodes of layer 0.</summary>
+    /// <summary>
+    /// Finds approximately the <paramref name="ef"/> nearest nodes that the filter accepts, following the links of at most <paramref name="effort"/> nodes of
+    /// layer 0.
+    /// </summary>
     public ReadOnlySpan<long> Nearest<TFilter>(GraphRoot* graph, GraphNode* query, int ef, TFilter filter, long effort)
         where TFilter : struct, INodeFilter =>
         graph->Count <= Math.Min(ef, effort) ? Scan(graph, query, ef, filter) : InLayer(graph, query, Descend(graph, query, 0), 0, ef, filter, effort);
@@ -90,7 +93,9 @@ internal sealed unsafe class GraphSearch
         return node;
     }
 
-    /// <summary>Searches one graph layer for the nearest nodes (algorithm 2 of the HNSW paper). The search passes through nodes that the filter refuses.</summary>
+    /// <summary>
+    /// Searches one graph layer for the nearest nodes (algorithm 2 of the HNSW paper). The search passes through nodes that the filter refuses.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ReadOnlySpan<long> InLayer<TFilter>(GraphRoot* graph, GraphNode* query, GraphNode* start, int layer, int ef, TFilter filter, long effort)
         where TFilter : struct, INodeFilter

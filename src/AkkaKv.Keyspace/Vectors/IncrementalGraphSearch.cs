@@ -42,14 +42,21 @@ internal sealed unsafe class IncrementalGraphSearch
     /// <summary>How many comparisons make one step of background work.</summary>
     public static int ComparisonsPerStep(VectorFormat format) => Math.Max(1, BytesPerStep / (format.Bytes + BytesPerVisit));
 
-    /// <summary>Gets a search result as a <see cref="GraphCandidate"/> with the node's label instead of its id. The order is arbitrary, but near nodes tend to come first.</summary>
+    /// <summary>
+    /// Gets a search result as a <see cref="GraphCandidate"/> with the node's label instead of its id. The order is arbitrary, but near nodes tend to come
+    /// first.
+    /// </summary>
     public long FoundAt(int index) => ~_found.Items[^(index + 1)];
 
     /// <summary>Starts a search for the <paramref name="ef"/> nearest nodes of a layer.</summary>
-    /// <param name="start">The node where the search starts: the graph's entry point, or a node near the query. It must be in the layer; null in an empty graph.</param>
+    /// <param name="start">
+    /// The node where the search starts: the graph's entry point, or a node near the query. It must be in the layer; null in an empty graph.
+    /// </param>
     /// <param name="layer">The graph layer to search. Only in layer 0 may the graph change during the search.</param>
     /// <param name="ef">How many nearest nodes the search keeps.</param>
-    /// <param name="radius">The range query's radius. Nodes within this distance are all followed and labelled, and do not count among the nearest nodes kept.</param>
+    /// <param name="radius">
+    /// The range query's radius. Nodes within this distance are all followed and labelled, and do not count among the nearest nodes kept.
+    /// </param>
     /// <param name="effort">The most nodes whose links are followed.</param>
     public void Begin(GraphNode* start, int layer, int ef, float radius = float.NegativeInfinity, long effort = long.MaxValue)
     {

@@ -18,7 +18,9 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         FillUp(node, candidates);
     }
 
-    /// <summary>Links a node to the candidates that pass the diversity heuristic, the first part of <see cref="Link"/>. The candidates may come in several calls.</summary>
+    /// <summary>
+    /// Links a node to the candidates that pass the diversity heuristic, the first part of <see cref="Link"/>. The candidates may come in several calls.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void LinkInNewDirections(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
     {
@@ -118,7 +120,9 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     private bool IsStranger(GraphNode* node, long candidate) =>
         GraphCandidate.IdOf(candidate) != node->Id && !node->Links(layer).Ids.Contains(GraphCandidate.IdOf(candidate));
 
-    /// <summary>The HNSW paper's diversity heuristic (algorithm 4): a link is useless if a nearer neighbour is nearer to the candidate, or is a copy of it.</summary>
+    /// <summary>
+    /// The HNSW paper's diversity heuristic (algorithm 4): a link is useless if a nearer neighbour is nearer to the candidate, or is a copy of it.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool LeadsElsewhere(GraphNode* node, long candidate)
     {
@@ -143,7 +147,10 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         return true;
     }
 
-    /// <summary>Tries to link two nodes. A target without room drops a link only if that link's ends stay connected in another way, so that linking never splits the graph.</summary>
+    /// <summary>
+    /// Tries to link two nodes. A target without room drops a link only if that link's ends stay connected in another way, so that linking never splits the
+    /// graph.
+    /// </summary>
     private void TryLink(GraphNode* node, long candidate)
     {
         var target = graph->Nodes[GraphCandidate.IdOf(candidate)];

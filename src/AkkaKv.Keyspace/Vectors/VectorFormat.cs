@@ -73,7 +73,9 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
     /// <summary>Whether bytes from outside are a stored vector. <see cref="CosineDistances"/> relies on a Q8 component never being -128.</summary>
     public bool Accepts(ReadOnlySpan<byte> stored) => stored.Length == Bytes && (Quantization != Quantization.Q8 || !stored.Contains((byte)0x80));
 
-    /// <summary>Computes a vector's norm, summing the squares in groups of four as Redis does. A zero vector gets the norm 1, which leaves it unchanged.</summary>
+    /// <summary>
+    /// Computes a vector's norm, summing the squares in groups of four as Redis does. A zero vector gets the norm 1, which leaves it unchanged.
+    /// </summary>
     private static float NormOf(ReadOnlySpan<float> vector)
     {
         var sum = 0f;

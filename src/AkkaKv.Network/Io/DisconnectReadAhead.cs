@@ -25,7 +25,9 @@ internal sealed class DisconnectReadAhead
     private Memory<byte> _reader;
 
     /// <param name="socket">The paused connection's socket.</param>
-    /// <param name="owner">The connection, which is notified of the end of the stream, and gets the result of a receive that it requested while the read-ahead was pending.</param>
+    /// <param name="owner">
+    /// The connection, which is notified of the end of the stream, and gets the result of a receive that it requested while the read-ahead was pending.
+    /// </param>
     public DisconnectReadAhead(Socket socket, ISocketIoOwner owner)
     {
         _socket = socket;

@@ -7,8 +7,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Network.Io;
 
 /// <summary>
-/// Socket I/O through an <see cref="EpollLoop"/>, on Linux. Unlike <see cref="AsyncEventArgsSocketIo"/> it needs no extra empty read after each receive, and an idle
-/// connection holds no buffer.
+/// Socket I/O through an <see cref="EpollLoop"/>, on Linux. Unlike <see cref="AsyncEventArgsSocketIo"/> it needs no extra empty read after each receive, and an
+/// idle connection holds no buffer.
 /// </summary>
 /// <remarks>
 /// One state variable decides which thread receives:

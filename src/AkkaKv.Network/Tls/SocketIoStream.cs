@@ -79,7 +79,10 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     }
 
     /// <summary>Starts the stream. Returns true if the caller should read now, false if it must wait for the first bytes.</summary>
-    /// <param name="connection">The connection to notify when the socket becomes unusable, or the peer ends its stream while no read is pending. It is passed at the start because an outgoing stream is created before its connection.</param>
+    /// <param name="connection">
+    /// The connection to notify when the socket becomes unusable, or the peer ends its stream while no read is pending. It is passed at the start because an
+    /// outgoing stream is created before its connection.
+    /// </param>
     /// <param name="firstArrived">Called once when the first bytes have arrived, instead of waking a reader; null: the handshake is over.</param>
     public bool Start(ISocketIoOwner connection, Action? firstArrived)
     {
@@ -274,7 +277,9 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         return SocketIo.Failed;
     }
 
-    /// <summary>Sends the buffered output. Returns 0 when everything is sent, or else <see cref="SocketIo.Pending"/> or <see cref="SocketIo.Failed"/>.</summary>
+    /// <summary>
+    /// Sends the buffered output. Returns 0 when everything is sent, or else <see cref="SocketIo.Pending"/> or <see cref="SocketIo.Failed"/>.
+    /// </summary>
     private int SendAll()
     {
         while (_unsent.Length > 0)

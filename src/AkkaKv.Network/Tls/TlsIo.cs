@@ -10,7 +10,10 @@ namespace AkkaKv.Network.Tls;
 /// TLS over another <see cref="SocketIo"/>. A server's handshake runs on the thread pool with a timeout, before any data is received or sent; output waits for
 /// it. After that everything runs on the socket's own threads.
 /// </summary>
-/// <remarks>TLS uses .NET's <see cref="SslStream"/>. Calling OpenSSL directly would support more of its configuration (DH parameters, HIGH:!aNULL), but we would have to keep that code secure.</remarks>
+/// <remarks>
+/// TLS uses .NET's <see cref="SslStream"/>. Calling OpenSSL directly would support more of its configuration (DH parameters, HIGH:!aNULL), but we would have to
+/// keep that code secure.
+/// </remarks>
 internal sealed class TlsIo : SocketIo
 {
     /// <summary>Segments shorter than this are joined before they are encrypted, because each write costs a TLS record.</summary>

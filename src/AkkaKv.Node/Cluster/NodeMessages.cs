@@ -35,7 +35,10 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>A data node's record of the slot map; null from other roles and from earlier versions.</summary>
     public ClusterHistoryEvidence? Witness { get; init; }
 
-    /// <summary>Set by a data node that has just started, to request <see cref="SettingsUpdate"/> from another data node. The request is a field rather than a message because earlier versions ignore unknown fields.</summary>
+    /// <summary>
+    /// Set by a data node that has just started, to request <see cref="SettingsUpdate"/> from another data node. The request is a field rather than a message
+    /// because earlier versions ignore unknown fields.
+    /// </summary>
     public bool AsksForSettings { get; init; }
 
     /// <summary>The node's <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
@@ -107,7 +110,9 @@ public sealed record RebalanceRequest(RebalanceMove Share, long Version) : NodeM
 /// <param name="Channel">The pub/sub channel that the message was published to.</param>
 /// <param name="Payload">The content of the published message.</param>
 /// <param name="ShardName">The shard where the message was published.</param>
-/// <param name="AtReplica">Whether the message was published on a replica. A message published on a master reaches that shard's replicas through the replication stream.</param>
+/// <param name="AtReplica">
+/// Whether the message was published on a replica. A message published on a master reaches that shard's replicas through the replication stream.
+/// </param>
 public sealed record MessagePublished(byte[] Channel, byte[] Payload, string ShardName, bool AtReplica) : NodeMessage;
 
 /// <summary>A data node's state, pushed to the sentinels whenever it changes, and once a second.</summary>

@@ -3,7 +3,9 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>Decides whether a node leaves its cluster and rejoins, when another node answers that it is not a member of that node's cluster.</summary>
 internal static class RejoinPolicy
 {
-    /// <summary>How many consecutive "not a member" answers (one per second) a node needs before it rejoins, because news of its join may still be spreading.</summary>
+    /// <summary>
+    /// How many consecutive "not a member" answers (one per second) a node needs before it rejoins, because news of its join may still be spreading.
+    /// </summary>
     private const int AnswersMin = 3;
 
     /// <summary>How many consecutive "not a member" answers a node needs before it rejoins, when the other node may be about to rejoin instead.</summary>

@@ -9,7 +9,9 @@ namespace AkkaKv.Node.Cluster;
 /// </summary>
 public sealed class RejoinState
 {
-    /// <summary>The cluster view last sent to the keyspace and the router. Keeping it stops a lagging sentinel from reverting them to an older slot map or master.</summary>
+    /// <summary>
+    /// The cluster view last sent to the keyspace and the router. Keeping it stops a lagging sentinel from reverting them to an older slot map or master.
+    /// </summary>
     public ClusterView Shards { get; set; } = ClusterView.Unknown;
 
     /// <summary>Nodes through which to join if no seed node can be reached.</summary>

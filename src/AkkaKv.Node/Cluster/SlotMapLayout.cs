@@ -9,7 +9,10 @@ internal static class SlotMapLayout
     /// <summary>The most replicas per shard that a message may list.</summary>
     public const int ReplicasMax = 1000;
 
-    /// <summary>Writes a slot map; null is written as version 0. A negated map version means that moves follow; a negated span version means that the span was handed over.</summary>
+    /// <summary>
+    /// Writes a slot map; null is written as version 0. A negated map version means that moves follow; a negated span version means that the span was handed
+    /// over.
+    /// </summary>
     public static void Write(BinaryWriter writer, SlotMap? map)
     {
         writer.Write(map is { Moves.Count: > 0 } ? -map.Version : map?.Version ?? 0);

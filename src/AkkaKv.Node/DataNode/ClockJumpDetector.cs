@@ -3,7 +3,10 @@ namespace AkkaKv.Node.DataNode;
 /// <summary>Detects jumps of the wall clock by comparing it with a monotonic clock. Both are in milliseconds.</summary>
 internal struct ClockJumpDetector
 {
-    /// <summary>The smallest difference that counts as a clock jump, because the thread may be descheduled between reading the two clocks. Gradual corrections eventually add up to this limit.</summary>
+    /// <summary>
+    /// The smallest difference that counts as a clock jump, because the thread may be descheduled between reading the two clocks. Gradual corrections
+    /// eventually add up to this limit.
+    /// </summary>
     private const long ToleranceMs = 200;
 
     private long? _difference;

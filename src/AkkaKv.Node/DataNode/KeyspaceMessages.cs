@@ -29,7 +29,9 @@ internal sealed record PrepareStop(bool IsForced, bool IsInterrupt = false)
 internal sealed record PrepareStopResult(string? Unsaved);
 
 /// <summary>Asks the node to give up its shard assignment. Answered with a <see cref="ReleaseAssignmentResult"/>.</summary>
-/// <param name="IsByOperator">Whether an operator requested the release of the shard assignment. Otherwise a sentinel did, which may not know yet that the shard has received slots.</param>
+/// <param name="IsByOperator">
+/// Whether an operator requested the release of the shard assignment. Otherwise a sentinel did, which may not know yet that the shard has received slots.
+/// </param>
 /// <param name="Master">In a shard without a quorum: the master that can do without this replica.</param>
 internal sealed record ReleaseAssignment(bool IsByOperator, ShardNode? Master = null);
 

@@ -14,7 +14,10 @@ internal static class SharedHashSeed
 {
     private const int Iterations = 100_000;
 
-    /// <summary>The last derived hash seed. It is cached because the derivation takes tens of milliseconds and a node restarts in the same process whenever its shard changes.</summary>
+    /// <summary>
+    /// The last derived hash seed. It is cached because the derivation takes tens of milliseconds and a node restarts in the same process whenever its shard
+    /// changes.
+    /// </summary>
     private static DerivedHashSeed? _last;
 
     /// <summary>Returns the cluster-wide hash seed for new data.</summary>

@@ -7,7 +7,10 @@ namespace AkkaKv.Node.Durability;
 /// Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed.
 /// Used on the keyspace's turn, except <see cref="MayConfirm"/>.
 /// </summary>
-/// <remarks>The file quorum.json must be true whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger claim is written only when the data files have caught up. While the file claims too much and cannot be replaced, the node confirms nothing.</remarks>
+/// <remarks>
+/// The file quorum.json must be true whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger claim
+/// is written only when the data files have caught up. While the file claims too much and cannot be replaced, the node confirms nothing.
+/// </remarks>
 /// <param name="standing">The member state to persist.</param>
 /// <param name="history">The node's replication history.</param>
 /// <param name="file">The file quorum.json.</param>
@@ -256,7 +259,8 @@ internal sealed class MemberStateJournal(
 
     private void Failed(string reason, bool isStillTrue)
     {
-        // A missing quorum.json makes no claim, so deleting it is safe. But a node with an append-only file keeps quorum.json and waits: disks often fill up together, and if all nodes of a shard deleted it, none would count after a restart.
+        // A missing quorum.json makes no claim, so deleting it is safe. But a node with an append-only file keeps quorum.json and waits: disks often fill up
+        // together, and if all nodes of a shard deleted it, none would count after a restart.
         var isBlocked = !isStillTrue && !((_keptBy == DurabilityLevel.Memory || !file.Exists) && TryRemove());
         if (_problem is null || isBlocked != _isBlocked)
         {

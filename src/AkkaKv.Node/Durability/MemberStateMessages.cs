@@ -15,7 +15,9 @@ internal sealed class MemberStateMessages(string shardName, string path)
             + "copy the backup into each, start them, "
         + $"and send a sentinel {AcceptLoss}.";
 
-    /// <summary>The log line that describes the node's data at startup, or for <see cref="StartupDataState.Replaced"/> the reason why the node does not start.</summary>
+    /// <summary>
+    /// The log line that describes the node's data at startup, or for <see cref="StartupDataState.Replaced"/> the reason why the node does not start.
+    /// </summary>
     public string Start(StartupDataState kind, long epoch, long offset) => kind switch
     {
         StartupDataState.FirstStart => "This node starts without data. It counts in the quorum once a master has admitted it.",

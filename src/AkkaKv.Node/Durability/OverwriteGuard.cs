@@ -18,7 +18,8 @@ internal sealed class OverwriteGuard(ShardQuorum quorum, ReplicationHistory hist
     public string? KeepOwnData(ReplicationId masterId, long masterEpoch)
     {
         var place = (history.Id, history.Offset);
-        if (!quorum.IsOn || place == _keptAside || !quorum.HasKeys || !FullSyncOverwriteRules.MayLoseWrites(quorum.MemberState, masterEpoch, masterId == history.Id))
+        if (!quorum.IsOn || place == _keptAside || !quorum.HasKeys
+            || !FullSyncOverwriteRules.MayLoseWrites(quorum.MemberState, masterEpoch, masterId == history.Id))
         {
             return null;
         }

@@ -65,7 +65,9 @@ internal sealed class WriteFence(IClock clock)
         set => Volatile.Write(ref _clusterId, value);
     }
 
-    /// <summary>The lease and its term as the last lease actor left them. The next lease actor continues with the same epoch when the node has rejoined the cluster.</summary>
+    /// <summary>
+    /// The lease and its term as the last lease actor left them. The next lease actor continues with the same epoch when the node has rejoined the cluster.
+    /// </summary>
     public (int Term, WriteLease? Lease) KeptLease { get; set; }
 
     /// <summary>How many sentinels currently grant the lease, for INFO.</summary>
@@ -140,7 +142,9 @@ internal sealed class WriteFence(IClock clock)
 
     /// <summary>Whether writes are executed, delayed or refused at this moment.</summary>
     public MasterWritePermission GetWriteRight() =>
-        Holds() ? MasterWritePermission.Granted : clock.LeaseMs < Volatile.Read(ref _refusesFrom) ? MasterWritePermission.Awaited : MasterWritePermission.Refused;
+        Holds() ? MasterWritePermission.Granted : clock.LeaseMs < Volatile.Read(ref _refusesFrom)
+            ? MasterWritePermission.Awaited
+            : MasterWritePermission.Refused;
 
     /// <summary>How long the lease lasts if it is not renewed, milliseconds.</summary>
     public long RemainingMs() => Math.Max(0, Math.Max(0, Volatile.Read(ref _heldUntil)) - clock.LeaseMs);

@@ -174,7 +174,10 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         return OnInput();
     }
 
-    /// <summary>Starts receiving a large argument directly into its final memory. The client must have sent part of the argument first, so that a mere length prefix allocates nothing. Returns false if the argument exceeds the client's limit.</summary>
+    /// <summary>
+    /// Starts receiving a large argument directly into its final memory. The client must have sent part of the argument first, so that a mere length prefix
+    /// allocates nothing. Returns false if the argument exceeds the client's limit.
+    /// </summary>
     private bool TakeLarge(CommandEngine engine)
     {
         var length = _parser.AwaitedLength;

@@ -67,7 +67,10 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>Whether the session has a reply from the script's own turn, such as to a blocking pop, that must wait for the disk or a majority. The disk and the replicas get the turn's writes only when the turn ends, so the client must wait until then.</summary>
+    /// <summary>
+    /// Whether the session has a reply from the script's own turn, such as to a blocking pop, that must wait for the disk or a majority. The disk and the
+    /// replicas get the turn's writes only when the turn ends, so the client must wait until then.
+    /// </summary>
     private static bool HasUnsafeOutput(ClientSession session, KeyspaceTurn turn) =>
         session.Output.Length > 0
             && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));

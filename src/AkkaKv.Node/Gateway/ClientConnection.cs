@@ -128,7 +128,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         EndBatch(isAfterWrite: false, isAboutData: false);
     }
 
-    /// <summary>Sends the batch's replies, and resumes receiving unless the socket's thread will. If the replies must wait for durability, both steps are postponed.</summary>
+    /// <summary>
+    /// Sends the batch's replies, and resumes receiving unless the socket's thread will. If the replies must wait for durability, both steps are postponed.
+    /// </summary>
     private void EndBatch(bool isAfterWrite, bool isAboutData)
     {
         DropLarge();
@@ -552,7 +554,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             }
         }
 
-        // After the reply, a router's client may publish on another shard. Send the pending pub/sub messages first, so that the new message cannot overtake them.
+        // After the reply, a router's client may publish on another shard. Send the pending pub/sub messages first, so that the new message cannot overtake
+        // them.
         if (session.Router is not null && !_sendsAtEnd)
         {
             turn.SendOutputs();

@@ -17,7 +17,9 @@ internal sealed class DeferredReplies
     /// <summary>Whether the running batch may defer its replies.</summary>
     public bool IsEnabled { get; set; }
 
-    /// <summary>Defers a connection's replies. The connection does not receive until the replies are sent, because the end of its input would close it.</summary>
+    /// <summary>
+    /// Defers a connection's replies. The connection does not receive until the replies are sent, because the end of its input would close it.
+    /// </summary>
     public void Add(ClientConnection connection, bool needsLease) => _unsent.Enqueue((connection, needsLease));
 
     /// <summary>Sends all deferred replies. Safe inside a command.</summary>

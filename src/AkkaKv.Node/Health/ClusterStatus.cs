@@ -43,11 +43,14 @@ public enum ProcessState
 
 /// <summary>The document of <c>GET /status</c> and <c>akkakv status --json</c>; docs/monitoring.md explains its fields. Nothing secret is in it.</summary>
 public sealed record ClusterStatus(
-    HealthLevel Health, string Summary, string Node, string Version, long TimeMs, HealthProblem[] Problems, SizeAndLoadFigures Totals, ZoneStatus[] Zones, ShardStatus[] Shards,
+    HealthLevel Health, string Summary, string Node, string Version, long TimeMs, HealthProblem[] Problems, SizeAndLoadFigures Totals, ZoneStatus[] Zones,
+    ShardStatus[] Shards,
     SpareStatus[] Spares,
     SentinelStatus[] Sentinels, MoveStatus[] Moves, FailoverStatus[] Failovers, EventStatus[] Events, ProcessStatus? Process)
 {
-    /// <summary>Returns a copy of the status for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.</summary>
+    /// <summary>
+    /// Returns a copy of the status for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.
+    /// </summary>
     public ClusterStatus Redact()
     {
         var notice = new HealthProblem(

@@ -45,7 +45,8 @@ internal static class Diagnosis
             Subject = shard.Name,
         };
 
-    private static HealthLevel HealthOf(IEnumerable<HealthFinding> findings) => (HealthLevel)findings.Select(finding => finding.Severity).DefaultIfEmpty().Max();
+    private static HealthLevel HealthOf(IEnumerable<HealthFinding> findings) =>
+        (HealthLevel)findings.Select(finding => finding.Severity).DefaultIfEmpty().Max();
 
     private static string Summarize(HealthProblem[] problems, ShardStatus[] shards, int zones)
     {
@@ -62,7 +63,9 @@ internal static class Diagnosis
             : $"{serving}, but {reason}.";
     }
 
-    /// <summary>Adds up the size and load of all shards. A sum is unknown if any of its parts is. The total memory limit is 0 (none) if any master has no limit.</summary>
+    /// <summary>
+    /// Adds up the size and load of all shards. A sum is unknown if any of its parts is. The total memory limit is 0 (none) if any master has no limit.
+    /// </summary>
     private static SizeAndLoadFigures Sum(ShardStatus[] shards)
     {
         var requests = Total(shard => shard.RequestsPerSecond);

@@ -78,7 +78,8 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
             var advice = shard.Master.Info.Number("acl_access_denied_auth") > 0
                 ? "The master has refused logins: check replication.master-password. The replica's log has the reason."
                 : "If this lasts, check the network, replication.master-password and the certificates. The replica's log has the reason.";
-            return new("link_down", Severity.Degraded, "A replica has no link to its master", advice) { Commands = [HealthFinding.Kubectl(node.Address, "logs")] };
+            return new("link_down", Severity.Degraded, "A replica has no link to its master",
+                advice) { Commands = [HealthFinding.Kubectl(node.Address, "logs")] };
         }
 
         if (node.CountsAsDown)
@@ -104,7 +105,10 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
             : null;
     }
 
-    /// <summary>Finds a node whose masterauth is not a password that the node itself accepts. Open links survive a password change, so nothing else reveals the mismatch before the next failover.</summary>
+    /// <summary>
+    /// Finds a node whose masterauth is not a password that the node itself accepts. Open links survive a password change, so nothing else reveals the mismatch
+    /// before the next failover.
+    /// </summary>
     private HealthFinding? FindLoginMismatch() => shard.IsWatched && Info["masterauth_mismatch"] == "1"
         ? new("login_mismatch", Severity.Degraded, "A data node's masterauth is not a password that it accepts itself, so replication may fail after a "
             + "failover", "Give all nodes the same users and replication.master-password.")

@@ -48,7 +48,10 @@ internal sealed class ObservedCluster
 
     private static string KeyOf(PeerOutlook peer) => peer.Id ?? peer.Address;
 
-    /// <summary>Picks the median of the sentinel views that have the newest master, or the worse of two views, so that one isolated sentinel does not make a shard look dead.</summary>
+    /// <summary>
+    /// Picks the median of the sentinel views that have the newest master, or the worse of two views, so that one isolated sentinel does not make a shard look
+    /// dead.
+    /// </summary>
     private ObservedShard Choose(IEnumerable<MasterOutlook> views)
     {
         var ranked = views.GroupBy(view => view.Epoch).MaxBy(group => group.Key)!.Select(view => new ObservedShard(view))

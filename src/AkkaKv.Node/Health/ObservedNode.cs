@@ -8,7 +8,9 @@ namespace AkkaKv.Node.Health;
 /// <summary>A data node as a sentinel sees it, with its parsed INFO.</summary>
 internal sealed class ObservedNode
 {
-    /// <summary>The age up to which a node's INFO counts as recent. Sentinels refresh INFO before they answer, so an older INFO means that the node has not replied.</summary>
+    /// <summary>
+    /// The age up to which a node's INFO counts as recent. Sentinels refresh INFO before they answer, so an older INFO means that the node has not replied.
+    /// </summary>
     private const long InfoAgeMaxMs = 5_000;
 
     /// <summary>The INFO age up to which a node marked as down still counts as answering, such as a deposed master or a master with a failing disk.</summary>

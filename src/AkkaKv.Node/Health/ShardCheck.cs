@@ -144,7 +144,8 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
         new("no_promotable_replica", Severity.Degraded, "No replica could take over from the master", "Run a replica whose replica-priority is not 0.")
         {
             Commands =
-            [HealthFinding.RedisCli(shard.Nodes.FirstOrDefault(node => node.Info["slave_priority"] == "0")?.Address, "config", "set", "replica-priority", "100")],
+            [HealthFinding.RedisCli(
+                shard.Nodes.FirstOrDefault(node => node.Info["slave_priority"] == "0")?.Address, "config", "set", "replica-priority", "100")],
         };
 
     private HealthFinding? FindFailedElections()

@@ -16,7 +16,10 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     /// </summary>
     private static readonly TimeSpan HandoverGrace = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The router's drain timeout after the keyspace has saved. The keyspace answers nothing more then, so the router in its process may wait for replies that never come.</summary>
+    /// <summary>
+    /// The router's drain timeout after the keyspace has saved. The keyspace answers nothing more then, so the router in its process may wait for replies that
+    /// never come.
+    /// </summary>
     private static readonly TimeSpan DrainAfterSaveMax = TimeSpan.FromSeconds(1);
 
     private volatile NodeState _state;

@@ -23,7 +23,10 @@ internal sealed class ImportRequest
     private bool _isCancelWanted;
     private long _askAt;
 
-    /// <summary>Asks the source to start the slot move. The request is never repeated, because a source that accepted it may already have finished or cancelled the move.</summary>
+    /// <summary>
+    /// Asks the source to start the slot move. The request is never repeated, because a source that accepted it may already have finished or cancelled the
+    /// move.
+    /// </summary>
     public ImportRequest(SlotMoveServices host, SlotMigrationTask task)
     {
         (_host, _task) = (host, task);

@@ -33,7 +33,9 @@ internal sealed record MoveTargetInfo(long? RoomBytes, bool HasQuorum)
             CultureInfo.InvariantCulture, $"the slots take {bytes} bytes, and the target has room for {RoomBytes}; raise its maxmemory, or move fewer slots")
         : null;
 
-    /// <summary>The fraction of the target's data that its eviction policy may evict. For volatile policies it is an estimate, by the number of keys with a TTL.</summary>
+    /// <summary>
+    /// The fraction of the target's data that its eviction policy may evict. For volatile policies it is an estimate, by the number of keys with a TTL.
+    /// </summary>
     private static double EvictableShare(Dictionary<string, string> fields)
     {
         var policy = fields.GetValueOrDefault("maxmemory_policy", "");

@@ -36,7 +36,9 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     private long _dumped;
     private bool _hasSentIndexes;
 
-    /// <summary>The number of commands sent up to and including the last command of the key copy. Each copy command may carry hundreds of keys or elements.</summary>
+    /// <summary>
+    /// The number of commands sent up to and including the last command of the key copy. Each copy command may carry hundreds of keys or elements.
+    /// </summary>
     private long _sentWithCopy;
 
     /// <summary>Commands that the target had not answered at the last <see cref="TakeReplies"/>.</summary>
@@ -58,7 +60,10 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     public bool HasWrites => _stream is { Output.IsEmpty: false };
 
     /// <summary>Whether the writes to the slots during the copy exceed the buffer limit.</summary>
-    /// <remarks>Writes queued in the connection count towards the buffer limit too. The copied keys queued ahead of them do not, because a single value may exceed the limit.</remarks>
+    /// <remarks>
+    /// Writes queued in the connection count towards the buffer limit too. The copied keys queued ahead of them do not, because a single value may exceed the
+    /// limit.
+    /// </remarks>
     public bool IsOverrun => _stream!.Output.Length + Math.Min(link.UnsentBytes, _streamedBytes) > StreamBytesMax(
         host.Engine.Settings.MaxMemory, host.Engine.Server.Facts.SystemMemory);
 
@@ -238,7 +243,10 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         }
     }
 
-    /// <summary>Sends the search index definitions. The target applies them only if it has no slots, and has dropped its own indexes by then. The definitions are always sent, so that an earlier release refuses keys that it would not index.</summary>
+    /// <summary>
+    /// Sends the search index definitions. The target applies them only if it has no slots, and has dropped its own indexes by then. The definitions are always
+    /// sent, so that an earlier release refuses keys that it would not index.
+    /// </summary>
     private void SendIndexes()
     {
         var indexes = IndexSet.Of(host.Engine.Indexes.GetDefinitionRequests());

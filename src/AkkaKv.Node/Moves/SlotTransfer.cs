@@ -12,7 +12,8 @@ namespace AkkaKv.Node.Moves;
 /// that changes nothing.
 /// </summary>
 /// <remarks>
-/// Every step towards the handover requires a serving master, in the term in which the move began (<see cref="SourceMasterTermGuard"/>). Any master may safely cancel.
+/// Every step towards the handover requires a serving master, in the term in which the move began (<see cref="SourceMasterTermGuard"/>). Any master may safely
+/// cancel.
 /// </remarks>
 internal sealed class SlotTransfer
 {
@@ -71,7 +72,9 @@ internal sealed class SlotTransfer
 
     private long Now => _host.Now;
 
-    /// <summary>Cancels the slot move for an operator. Returns false if it is too late, because the sentinels are deciding or the move is ending already.</summary>
+    /// <summary>
+    /// Cancels the slot move for an operator. Returns false if it is too late, because the sentinels are deciding or the move is ending already.
+    /// </summary>
     public bool Cancel()
     {
         if (Stage >= Deciding || _isCancelWanted)

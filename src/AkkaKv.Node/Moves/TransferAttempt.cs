@@ -142,7 +142,9 @@ internal sealed class TransferAttempt
             return new TransferAttemptResult.RetryableFailure(reason);
         }
 
-        return TargetErrors.AdviceFor(error) is { } advice ? new TransferAttemptResult.PermanentFailure($"{reason} ({advice})") : new TransferAttemptResult.RetryableFailure(reason);
+        return TargetErrors.AdviceFor(error) is { } advice
+            ? new TransferAttemptResult.PermanentFailure($"{reason} ({advice})")
+            : new TransferAttemptResult.RetryableFailure(reason);
     }
 
     private TransferAttemptResult? AskForFacts()
@@ -261,7 +263,8 @@ internal sealed class TransferAttempt
         _history.HeldSince = Now;
         _feed.SendRest();
 
-        // With a quorum, the target's replies prove that a majority has all data. Without a quorum, a replica of the target must confirm the data, if the target has a replica.
+        // With a quorum, the target's replies prove that a majority has all data. Without a quorum, a replica of the target must confirm the data, if the
+        // target has a replica.
         if (!_target.HasQuorum && _host.Cluster.View.Find(_move.To)?.Replicas.Any(replica => !replica.IsDown) == true)
         {
             _feed.Ask("WAIT", "1", "500");

@@ -9,7 +9,10 @@ namespace AkkaKv.Node.Moves;
 /// <param name="tick">Checks the move's timeouts, then advances the attempt.</param>
 internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Action step, Action tick) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>The pause between two pieces of a key copy, about as long as one piece takes. On a small machine, two masters copying at full speed would leave no processor time for clients.</summary>
+    /// <summary>
+    /// The pause between two pieces of a key copy, about as long as one piece takes. On a small machine, two masters copying at full speed would leave no
+    /// processor time for clients.
+    /// </summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(1);
 
     private int _isRequested;

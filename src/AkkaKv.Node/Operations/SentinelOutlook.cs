@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Operations;
 
 /// <summary>A sentinel's view of the cluster, for the status page of any node. It contains no secrets.</summary>
-/// <remarks>The records of a sentinel's view are serialised by Hyperion, which sends type names followed by unnamed fields. Both sides must therefore have the same records: a sentinel sends them only to a node that has asked with the same <see cref="Version"/>, and a <see cref="SentinelView"/> to any other node.</remarks>
+/// <remarks>
+/// The records of a sentinel's view are serialised by Hyperion, which sends type names followed by unnamed fields. Both sides must therefore have the same
+/// records: a sentinel sends them only to a node that has asked with the same <see cref="Version"/>, and a <see cref="SentinelView"/> to any other node.
+/// </remarks>
 /// <param name="Masters">The masters that the sentinel watches.</param>
 /// <param name="Events">The sentinel's latest events.</param>
 public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Events)
@@ -17,7 +20,9 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
-    /// <summary>The sentinel that this view comes from. Earlier releases omit all non-positional properties in this file, so their sentinel id is empty.</summary>
+    /// <summary>
+    /// The sentinel that this view comes from. Earlier releases omit all non-positional properties in this file, so their sentinel id is empty.
+    /// </summary>
     public ProcessOutlook Self { get; init => field = value ?? Nobody; } = Nobody;
 
     /// <summary>The sentinel's current time.</summary>

@@ -33,7 +33,9 @@ internal sealed class RespCall : IReplyListener
         _traffic = new TrafficCounters(request.Traffic);
     }
 
-    /// <summary>Starts a request to another server. <paramref name="done"/> is called exactly once, on any thread, after the connection has been closed.</summary>
+    /// <summary>
+    /// Starts a request to another server. <paramref name="done"/> is called exactly once, on any thread, after the connection has been closed.
+    /// </summary>
     public static RespCall Start(INetwork network, IWorkers workers, RespRequest request, Action<RespOutcome> done)
     {
         var call = new RespCall(workers, request, done);

@@ -15,7 +15,9 @@ internal sealed class AddressPrefetch(NodeAnnouncement self, LocalRoles local, C
 {
     private const long IntervalMs = 30_000;
 
-    /// <summary>The minimum interval between DNS prefetches while nodes join or leave. A large cluster would otherwise flood the name server at startup.</summary>
+    /// <summary>
+    /// The minimum interval between DNS prefetches while nodes join or leave. A large cluster would otherwise flood the name server at startup.
+    /// </summary>
     private const long IntervalAfterChangeMs = 2_000;
 
     private (ClusterView? View, int DataNodes) _fetched;

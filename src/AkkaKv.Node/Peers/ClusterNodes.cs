@@ -4,7 +4,10 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Peers;
 
 /// <summary>The other nodes of the cluster, with their roles and shards.</summary>
-/// <remarks>A restarted node has the address of its former process, and the cluster may report the new process before it removes the old one. The uid tells the two apart.</remarks>
+/// <remarks>
+/// A restarted node has the address of its former process, and the cluster may report the new process before it removes the old one. The uid tells the two
+/// apart.
+/// </remarks>
 internal sealed class ClusterNodes
 {
     private readonly Dictionary<HostPort, (long Uid, string[] Roles)> _nodes = [];

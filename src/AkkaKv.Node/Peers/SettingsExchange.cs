@@ -14,7 +14,9 @@ namespace AkkaKv.Node.Peers;
 internal sealed class SettingsExchange(
     IMailbox keyspace, NodeAnnouncer announcer, ClusterNodes members, NodeMessenger messenger, RejoinState rejoin, ITurnScheduler turns, Machine machine)
 {
-    /// <summary>The number of nodes asked for the cluster's settings at a time. Only masters answer, and this node does not know which members are masters.</summary>
+    /// <summary>
+    /// The number of nodes asked for the cluster's settings at a time. Only masters answer, and this node does not know which members are masters.
+    /// </summary>
     private const int AskedNodesMax = 8;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
@@ -56,7 +58,9 @@ internal sealed class SettingsExchange(
         }
     }
 
-    /// <summary>Answers another node's request for the cluster's settings. Only a master that has slots answers, and not a master that may have been replaced.</summary>
+    /// <summary>
+    /// Answers another node's request for the cluster's settings. Only a master that has slots answers, and not a master that may have been replaced.
+    /// </summary>
     private sealed record ServeSettings(IMailbox Asker) : IKeyspaceWork
     {
         public void Execute(KeyspaceTurn turn)

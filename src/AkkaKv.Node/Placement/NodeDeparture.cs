@@ -8,8 +8,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Placement;
 
 /// <summary>
-/// Before a data node stops, asks the sentinels repeatedly until they confirm that its shard can do without it. <see cref="StopPermissionWait"/> decides when to give
-/// up.
+/// Before a data node stops, asks the sentinels repeatedly until they confirm that its shard can do without it. <see cref="StopPermissionWait"/> decides when
+/// to give up.
 /// </summary>
 internal sealed class NodeDeparture(
     NodeSettings settings, TimeSpan timeout, SentinelRefs sentinels, IClusterLinks links, IMailbox keyspace, ITurnScheduler turns, Machine machine, ILog log)
@@ -20,7 +20,10 @@ internal sealed class NodeDeparture(
     /// <summary>The number of randomly chosen data nodes asked at a time. It is limited because all nodes ask when a large cluster stops.</summary>
     private const int AskedNodesMax = 8;
 
-    /// <summary>The interval between requests for permission to stop. It is short, because several nodes may be stopped together and each should learn of the others soon.</summary>
+    /// <summary>
+    /// The interval between requests for permission to stop. It is short, because several nodes may be stopped together and each should learn of the others
+    /// soon.
+    /// </summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(300);
 
     private IMailbox? _asker;

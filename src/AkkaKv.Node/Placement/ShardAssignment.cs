@@ -9,7 +9,9 @@ namespace AkkaKv.Node.Placement;
 /// <summary>Carries out a data node's assignment to a shard, or its release from one.</summary>
 /// <param name="isSpare">Whether the node has no shard now.</param>
 /// <param name="departure">Shows whether the node is stopping; a stopping node accepts no assignment from the sentinels.</param>
-/// <param name="keyspace">The keyspace's mailbox. Only the keyspace knows for certain that leaving the shard loses nothing: slots may be arriving at this moment.</param>
+/// <param name="keyspace">
+/// The keyspace's mailbox. Only the keyspace knows for certain that leaving the shard loses nothing: slots may be arriving at this moment.
+/// </param>
 /// <param name="turns">The actor's timers.</param>
 /// <param name="changed">Restarts the node with its new assignment.</param>
 internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMailbox keyspace, ITurnScheduler turns, Action<AssignmentChange> changed)

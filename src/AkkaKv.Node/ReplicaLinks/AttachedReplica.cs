@@ -5,7 +5,10 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>A replica and the actor that feeds it. Used on the keyspace's turn.</summary>
 internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
 {
-    /// <summary>The most stream bytes that a socket thread sends to a replica itself, which takes about as long as waking the replica's actor. The actor sends larger amounts, so that the socket thread can serve its clients.</summary>
+    /// <summary>
+    /// The most stream bytes that a socket thread sends to a replica itself, which takes about as long as waking the replica's actor. The actor sends larger
+    /// amounts, so that the socket thread can serve its clients.
+    /// </summary>
     private const int SentHereBytesMax = 16 * 1024;
 
     private Action? _send;

@@ -195,7 +195,8 @@ internal sealed class AttachedReplicas
         if (Refusal(feed.Name, feed.Session.Handshake, feed.Dialect, request.Asked, request.Offset) is { } refusal && !request.IsTakeover)
         {
             replica.Actor.Post(
-                new ReplicaMessage.RefuseReplicaSync(dialect is null ? $"{refusal}. The master cannot ask this replica for its version on its own port" : refusal));
+                new ReplicaMessage.RefuseReplicaSync(
+                    dialect is null ? $"{refusal}. The master cannot ask this replica for its version on its own port" : refusal));
             return;
         }
 
@@ -308,7 +309,10 @@ internal sealed class AttachedReplicas
         Wake(observers: false);
     }
 
-    /// <summary>Wakes the observers of the replication stream when due. They need the stream only at a checkpoint. In between it goes in large pieces, which spares the master a send for each turn.</summary>
+    /// <summary>
+    /// Wakes the observers of the replication stream when due. They need the stream only at a checkpoint. In between it goes in large pieces, which spares the
+    /// master a send for each turn.
+    /// </summary>
     public void WakeObservers()
     {
         _observersWoken = (_history.Offset, Now);

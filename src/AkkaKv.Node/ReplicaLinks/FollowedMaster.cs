@@ -5,7 +5,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The keyspace's side of the link to the master: which master is followed, and what happens to data and history when the link changes. Everything runs on the keyspace's turn, except <see cref="PublishView"/> and <see cref="BeginLoad"/>.</summary>
+/// <summary>
+/// The keyspace's side of the link to the master: which master is followed, and what happens to data and history when the link changes. Everything runs on the
+/// keyspace's turn, except <see cref="PublishView"/> and <see cref="BeginLoad"/>.
+/// </summary>
 internal sealed class FollowedMaster
 {
     private readonly ReplicationContext _context;
@@ -117,7 +120,10 @@ internal sealed class FollowedMaster
         _upstream.Post(new UpstreamMessage.ChangeLinkSettings(_generation, _settings));
     }
 
-    /// <summary>Changes link settings like <see cref="Change"/>, for settings that may have made the link to the master fail: a link that is down retries at once. A link that is up stays connected, as in Redis.</summary>
+    /// <summary>
+    /// Changes link settings like <see cref="Change"/>, for settings that may have made the link to the master fail: a link that is down retries at once. A
+    /// link that is up stays connected, as in Redis.
+    /// </summary>
     public void ChangeAccess(Func<UpstreamSettings, UpstreamSettings> change)
     {
         Change(change);
@@ -264,7 +270,9 @@ internal sealed class FollowedMaster
         _upstream.Post(new UpstreamMessage.SnapshotInstalled(generation, old));
     }
 
-    /// <summary>Called when the link to the master has gone up or down. When it goes down, an incomplete transaction is dropped; the master sends it again.</summary>
+    /// <summary>
+    /// Called when the link to the master has gone up or down. When it goes down, an incomplete transaction is dropped; the master sends it again.
+    /// </summary>
     public void ChangeLink(int generation, bool isUp, long nowMs)
     {
         if (generation != _generation)

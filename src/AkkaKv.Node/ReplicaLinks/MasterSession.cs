@@ -57,7 +57,10 @@ internal sealed class MasterSession(
         _session.DatabaseIndex = database;
     }
 
-    /// <summary>Ends the session of the master's stream, if any. The selected database is remembered, because a promotion can be undone, and the stream then continues without a SELECT.</summary>
+    /// <summary>
+    /// Ends the session of the master's stream, if any. The selected database is remembered, because a promotion can be undone, and the stream then continues
+    /// without a SELECT.
+    /// </summary>
     public void End()
     {
         _lastDatabase = Database;

@@ -38,7 +38,9 @@ internal sealed class OutgoingReplicationStream(
         }
     }
 
-    /// <summary>Freezes the replication offset because the node is about to stop. Call before the data are saved, so that the file and the replicas agree on the offset.</summary>
+    /// <summary>
+    /// Freezes the replication offset because the node is about to stop. Call before the data are saved, so that the file and the replicas agree on the offset.
+    /// </summary>
     public void End()
     {
         if (_end is not null)

@@ -90,7 +90,10 @@ internal static class ReplicaDialect
             _ => null,
         };
 
-    /// <summary>Whether a probe's reply shows that the server has a module command. A module may count the arguments itself; then the login or the role is checked first, but only after the command was found.</summary>
+    /// <summary>
+    /// Whether a probe's reply shows that the server has a module command. A module may count the arguments itself; then the login or the role is checked
+    /// first, but only after the command was found.
+    /// </summary>
     private static bool KnowsModuleCommand(ReadOnlySpan<byte> reply) => Knows(reply) ?? reply.StartsWith("-"u8);
 
     private static bool? Knows(ReadOnlySpan<byte> reply)

@@ -23,14 +23,17 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     public ReplicaSession Session { get; } = session;
 
     /// <summary>
-    /// The replica's cursor on the stream, once it has one. The actor receives it in <see cref="ReplicaMessage.BeginReplicaSync"/>. This property belongs to the keyspace.
+    /// The replica's cursor on the stream, once it has one. The actor receives it in <see cref="ReplicaMessage.BeginReplicaSync"/>. This property belongs to
+    /// the keyspace.
     /// </summary>
     public ReplicationCursor? Cursor { get; set; }
 
     /// <summary>The address and port under which the replica is known.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The set of commands and data types that the replica understands. The keyspace sets it before <see cref="ReplicaMessage.BeginReplicaSync"/>.</summary>
+    /// <summary>
+    /// The set of commands and data types that the replica understands. The keyspace sets it before <see cref="ReplicaMessage.BeginReplicaSync"/>.
+    /// </summary>
     public Dialect Dialect { get; set; }
 
     /// <summary>Forty random characters that end the snapshot.</summary>
@@ -43,7 +46,10 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
         set => _streamer = value;
     }
 
-    /// <summary>Records the time of a replica's confirmation. While the stream flows, a confirmation only shows that the replica is alive, which can wait for the actor's next tick.</summary>
+    /// <summary>
+    /// Records the time of a replica's confirmation. While the stream flows, a confirmation only shows that the replica is alive, which can wait for the
+    /// actor's next tick.
+    /// </summary>
     public void NoteAck(long nowMs) => Volatile.Write(ref _ackedAtMs, nowMs);
 
     /// <summary>The time of the last <see cref="NoteAck"/>; null if there was none since the last call.</summary>

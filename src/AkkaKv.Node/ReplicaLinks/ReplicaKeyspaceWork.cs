@@ -25,13 +25,15 @@ internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspa
     }
 
     /// <summary>The probe for a Redis replica's dialect has finished.</summary>
-    internal sealed class DialectProbeFinished(AttachedReplicas replicas, ReplicaFeed feed, Dialect? dialect, PendingPsync request) : ReplicaKeyspaceWork(replicas)
+    internal sealed class DialectProbeFinished(AttachedReplicas replicas, ReplicaFeed feed, Dialect? dialect, PendingPsync request)
+        : ReplicaKeyspaceWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.BeginInDialect(feed, dialect, request);
     }
 
     /// <summary>Reports the offset at which a replica's stream has ended, before a command that the replica would not understand.</summary>
-    internal sealed class UnsupportedCommandFound(AttachedReplicas replicas, ReplicaFeed feed, IncompatibleKey obstacle, long offset) : ReplicaKeyspaceWork(replicas)
+    internal sealed class UnsupportedCommandFound(AttachedReplicas replicas, ReplicaFeed feed, IncompatibleKey obstacle, long offset)
+        : ReplicaKeyspaceWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.Refusals.Disconnected(feed, obstacle, offset);
     }

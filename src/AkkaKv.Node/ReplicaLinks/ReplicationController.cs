@@ -348,6 +348,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     void IQuorumHost.LeadershipEnded() => _listener.LeadershipEnded();
 
-    /// <summary>The database that the replication stream has selected after a snapshot. A master sends a new SELECT there; a replica forwards its master's stream, which has none.</summary>
+    /// <summary>
+    /// The database that the replication stream has selected after a snapshot. A master sends a new SELECT there; a replica forwards its master's stream, which
+    /// has none.
+    /// </summary>
     private int DatabaseAfterSnapshot() => IsReplica ? _master.Session.Database : 0;
 }

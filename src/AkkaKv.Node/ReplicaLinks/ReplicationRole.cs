@@ -56,7 +56,9 @@ internal sealed class ReplicationRole(
         _isRestored = !IsReplica;
     }
 
-    /// <summary>Confirms this node as the master. A restored history goes on under a new id, so that replicas with a prefix of that history can resync partially.</summary>
+    /// <summary>
+    /// Confirms this node as the master. A restored history goes on under a new id, so that replicas with a prefix of that history can resync partially.
+    /// </summary>
     public void ConfirmMaster()
     {
         if (!_isRestored || IsReplica)
@@ -73,7 +75,9 @@ internal sealed class ReplicationRole(
     /// <summary>Finds out whether this master may write now.</summary>
     public void RefreshWriteRight() => right.Refresh(IsReplica, _isReleased && !_isRestored);
 
-    /// <summary>Implements REPLICAOF: follows the given address, or becomes a master when the host is null. Does nothing if the node has that role already.</summary>
+    /// <summary>
+    /// Implements REPLICAOF: follows the given address, or becomes a master when the host is null. Does nothing if the node has that role already.
+    /// </summary>
     public void ReplicaOf(string? host, int port)
     {
         if (host is not null)

@@ -371,7 +371,8 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
             IsLongLived = true,
         };
         _connects.Connect(request,
-            result => _machine.Workers.Run(() => actor.Mailbox.Post(new UpstreamMessage.MasterConnectResult(attempt, result.Socket, result.Error?.Message ?? ""))));
+            result => _machine.Workers.Run(
+                () => actor.Mailbox.Post(new UpstreamMessage.MasterConnectResult(attempt, result.Socket, result.Error?.Message ?? ""))));
     }
 
     private void Disconnect()

@@ -1,7 +1,10 @@
 namespace AkkaKv.Node.Router;
 
 /// <summary>Finished connections of a draining router loop whose replies have not reached the client yet. Used inside the loop only.</summary>
-/// <remarks>A client whose connection lingers does not know that the connection is ending, and may keep sending. A closed socket would answer with a reset, and drop the replies still in the kernel's buffer.</remarks>
+/// <remarks>
+/// A client whose connection lingers does not know that the connection is ending, and may keep sending. A closed socket would answer with a reset, and drop the
+/// replies still in the kernel's buffer.
+/// </remarks>
 internal sealed class LingeringSockets
 {
     /// <summary>Output up to this size is sent at once on an idle connection, because it is below TCP's initial window.</summary>

@@ -23,7 +23,10 @@ internal sealed record RouterContext(Machine Machine, IMailbox Router, TlsContex
 /// </summary>
 internal sealed class RouterLoopHost : IRouterHost
 {
-    /// <summary>The TCP keepalive time of connections to masters. A machine that loses power does not close its connections. If its node comes back as master, only a keepalive probe ends the connections on which the router is just waiting.</summary>
+    /// <summary>
+    /// The TCP keepalive time of connections to masters. A machine that loses power does not close its connections. If its node comes back as master, only a
+    /// keepalive probe ends the connections on which the router is just waiting.
+    /// </summary>
     private const int KeepaliveSeconds = 10;
 
     private readonly Lock _gate = new();
@@ -58,7 +61,9 @@ internal sealed class RouterLoopHost : IRouterHost
         return new LoopLockScope(this);
     }
 
-    /// <summary>Runs work on the router loop. Sockets report some events from inside the loop's own calls, and those events wait until the call returns.</summary>
+    /// <summary>
+    /// Runs work on the router loop. Sockets report some events from inside the loop's own calls, and those events wait until the call returns.
+    /// </summary>
     public void Run(Action work)
     {
         if (_gate.IsHeldByCurrentThread)

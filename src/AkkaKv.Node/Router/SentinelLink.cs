@@ -25,7 +25,9 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
     private bool _isClosed;
     private bool _wasReachable = true;
 
-    /// <summary>Begins an attempt to connect to the sentinel. The attempt ends with one <see cref="SentinelLost"/>, when it fails or the connection breaks.</summary>
+    /// <summary>
+    /// Begins an attempt to connect to the sentinel. The attempt ends with one <see cref="SentinelLost"/>, when it fails or the connection breaks.
+    /// </summary>
     public void Connect() => network.Connect(new ConnectRequest(sentinel.Host, sentinel.Port, tls), OnConnectEnded);
 
     /// <summary>Asks the sentinel for the master's address again.</summary>

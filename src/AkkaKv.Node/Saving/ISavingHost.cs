@@ -4,7 +4,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>The services that a data node offers to the classes that save and load its data. Those classes are built before the engine, which calls them, so their constructors must not read the engine.</summary>
+/// <summary>
+/// The services that a data node offers to the classes that save and load its data. Those classes are built before the engine, which calls them, so their
+/// constructors must not read the engine.
+/// </summary>
 internal interface ISavingHost
 {
     /// <summary>The command engine that operates on the node's data.</summary>

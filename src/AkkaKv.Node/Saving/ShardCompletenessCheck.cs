@@ -11,7 +11,10 @@ internal sealed record OwnShardIdentity(string ClusterId, string Name, string? M
 /// <summary>Decides from the other members' <c>INFO replication</c> whether a shard has every acknowledged write without this node.</summary>
 internal static class ShardCompletenessCheck
 {
-    /// <summary>Whether the shard has every acknowledged write without this node. That holds if a master serves, or if a majority of all members has kept every write that it confirmed: each acknowledged write is then on one of those members.</summary>
+    /// <summary>
+    /// Whether the shard has every acknowledged write without this node. That holds if a master serves, or if a majority of all members has kept every write
+    /// that it confirmed: each acknowledged write is then on one of those members.
+    /// </summary>
     /// <param name="self">This node's name among the members.</param>
     /// <param name="memberCount">How many members the shard has, this node included.</param>
     /// <param name="answers">The other members' INFO replies; empty for one that did not answer.</param>
@@ -42,7 +45,9 @@ internal static class ShardCompletenessCheck
         return whole > memberCount / 2;
     }
 
-    /// <summary>Whether an INFO reply comes from the shard's master, and that master serves. The shard may have replaced this node and all members that this node knew.</summary>
+    /// <summary>
+    /// Whether an INFO reply comes from the shard's master, and that master serves. The shard may have replaced this node and all members that this node knew.
+    /// </summary>
     public static bool IsServedBy(OwnShardIdentity shard, string answer)
     {
         var lines = answer.Split("\r\n");

@@ -3,7 +3,10 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.Secrets;
 
 /// <summary>Polls the secret and certificate files of one node. Safe from any thread.</summary>
-/// <remarks>The file watcher compares contents, because Kubernetes swaps a symbolic link above the files, which neither timestamps nor inotify show reliably. A read may block on a network file system, so the watcher has its own thread, started with the first watch.</remarks>
+/// <remarks>
+/// The file watcher compares contents, because Kubernetes swaps a symbolic link above the files, which neither timestamps nor inotify show reliably. A read may
+/// block on a network file system, so the watcher has its own thread, started with the first watch.
+/// </remarks>
 public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
 {
     private const int PeriodMs = 1000;

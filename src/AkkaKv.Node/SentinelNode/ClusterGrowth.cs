@@ -115,7 +115,10 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         return _sharing.Explain(view, now);
     }
 
-    /// <summary>Whether the sentinels created the given shard. A shard that has never had slots is not in the slot map, so its name and nodes distinguish it from a master that an operator added.</summary>
+    /// <summary>
+    /// Whether the sentinels created the given shard. A shard that has never had slots is not in the slot map, so its name and nodes distinguish it from a
+    /// master that an operator added.
+    /// </summary>
     private static bool WasCreatedBySentinels(MasterSummary master, NodeAnnouncement announcement, ClusterView view)
     {
         var node = new HostPort(announcement.Host, announcement.Port);

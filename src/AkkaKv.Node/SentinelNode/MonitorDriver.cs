@@ -17,7 +17,10 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="clock">The sentinel's clock.</param>
 internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, ITurnScheduler turns, IClock clock)
 {
-    /// <summary>How long all of a monitor's effects wait for the disk. After that, the effects that reveal no unsaved state go ahead: a full disk must not make a master look dead or end its lease.</summary>
+    /// <summary>
+    /// How long all of a monitor's effects wait for the disk. After that, the effects that reveal no unsaved state go ahead: a full disk must not make a master
+    /// look dead or end its lease.
+    /// </summary>
     private const long DiskWaitMaxMs = 100;
 
     private readonly SentinelOutbox _outbox = new();

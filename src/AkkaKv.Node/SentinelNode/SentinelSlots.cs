@@ -33,7 +33,9 @@ internal sealed class SentinelSlots(
     /// <summary>The view that this sentinel sends to the nodes.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
-    /// <summary>The version of the last slot map that this sentinel accepted; see <see cref="SlotMapConsensus.AcceptedVersion"/>. Safe from any thread.</summary>
+    /// <summary>
+    /// The version of the last slot map that this sentinel accepted; see <see cref="SlotMapConsensus.AcceptedVersion"/>. Safe from any thread.
+    /// </summary>
     public long AcceptedVersion => Volatile.Read(ref _acceptedVersion);
 
     /// <summary>When <see cref="Step"/> has to be called again at the latest.</summary>
@@ -61,7 +63,9 @@ internal sealed class SentinelSlots(
         log.Warning("The cluster waits for its slot map: {0}. Start the missing processes", obstacle);
     }
 
-    /// <summary>Handles a process's announcement. If a data node of this cluster has seen a newer slot map than this sentinel, asks that node for the map.</summary>
+    /// <summary>
+    /// Handles a process's announcement. If a data node of this cluster has seen a newer slot map than this sentinel, asks that node for the map.
+    /// </summary>
     /// <param name="announcement">The announcement of the other process.</param>
     /// <param name="node">The announcing node's actor.</param>
     /// <param name="clusterId">The cluster id that this sentinel claims.</param>

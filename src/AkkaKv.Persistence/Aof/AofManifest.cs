@@ -143,7 +143,10 @@ public sealed record AofManifest
         return text.ToString();
     }
 
-    /// <summary>The bytes of the manifest file: a checksum line, then the text. Without the checksum one flipped bit could turn an increment (i) into history (h), which is deleted.</summary>
+    /// <summary>
+    /// The bytes of the manifest file: a checksum line, then the text. Without the checksum one flipped bit could turn an increment (i) into history (h), which
+    /// is deleted.
+    /// </summary>
     public byte[] ToBytes()
     {
         var text = Encoding.UTF8.GetBytes(ToText());

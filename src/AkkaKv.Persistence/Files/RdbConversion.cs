@@ -18,7 +18,10 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
     /// <summary>Whether search indexes and other data of a search module are left out. Otherwise a file with them is refused.</summary>
     public bool DropsIndexes { get; init; }
 
-    /// <summary>Converts an RDB file. Returns null on success, or the reason for the failure. The target is written only if it does not exist and the dialect supports every key.</summary>
+    /// <summary>
+    /// Converts an RDB file. Returns null on success, or the reason for the failure. The target is written only if it does not exist and the dialect supports
+    /// every key.
+    /// </summary>
     /// <param name="source">The path of the RDB file to convert.</param>
     /// <param name="target">The new RDB file, or the new directory of an append-only file.</param>
     /// <param name="dialect">The kind of server that will load the converted file.</param>

@@ -32,7 +32,9 @@ public static class FunctionPayload
     /// <summary>Whether an intact payload has the version that <see cref="Create"/> writes.</summary>
     public static bool HasOwnVersion(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterSize..]) == RdbWriter.FormatVersion;
 
-    /// <summary>Reads the library sources from an intact (<see cref="DumpPayload.IsIntact"/>) FUNCTION DUMP payload. Returns false if it holds any other record.</summary>
+    /// <summary>
+    /// Reads the library sources from an intact (<see cref="DumpPayload.IsIntact"/>) FUNCTION DUMP payload. Returns false if it holds any other record.
+    /// </summary>
     public static bool TryRead(ReadOnlySpan<byte> payload, List<byte[]> sources)
     {
         var cursor = new RdbCursor(payload[..^FooterSize]);

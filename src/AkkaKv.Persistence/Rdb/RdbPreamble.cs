@@ -14,7 +14,9 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
     /// <summary>The version of Redis whose RDB format is written.</summary>
     public const string CompatibleVersion = "7.0.15";
 
-    /// <summary>The name of the RDB's auxiliary field with the hash seed, as 16 hexadecimal digits. A node that adopts the seed can continue the clients' SCAN cursors.</summary>
+    /// <summary>
+    /// The name of the RDB's auxiliary field with the hash seed, as 16 hexadecimal digits. A node that adopts the seed can continue the clients' SCAN cursors.
+    /// </summary>
     internal static ReadOnlySpan<byte> HashSeedName => "akkakv-hash-seed"u8;
 
     /// <summary>The name of the RDB's auxiliary field that lists the <see cref="QuorumMembers"/>, separated by commas.</summary>

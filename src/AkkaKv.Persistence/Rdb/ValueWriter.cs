@@ -8,7 +8,9 @@ namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>Writes values into an RDB, each as its type saves it.</summary>
 /// <param name="output">The RDB output that receives the values.</param>
-/// <param name="plainLength">The length limit that decides which list elements get a node of their own; see <see cref="EncodingLimits.ListPlainLength"/>.</param>
+/// <param name="plainLength">
+/// The length limit that decides which list elements get a node of their own; see <see cref="EncodingLimits.ListPlainLength"/>.
+/// </param>
 internal sealed class ValueWriter(RdbOutput output, long plainLength = EncodingLimits.ListPlainLengthDefault) : IValueOutput
 {
     private readonly ListpackBuffer _buffer = new();

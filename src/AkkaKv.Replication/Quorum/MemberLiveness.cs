@@ -6,7 +6,9 @@ namespace AkkaKv.Replication;
 /// </summary>
 internal sealed class MemberLiveness
 {
-    /// <summary>A quorum member that is silent for longer than this counts as unreachable. Replicas acknowledge once a second, and reconnect about as often.</summary>
+    /// <summary>
+    /// A quorum member that is silent for longer than this counts as unreachable. Replicas acknowledge once a second, and reconnect about as often.
+    /// </summary>
     private const long SilenceMaxMs = 3_000;
 
     /// <summary>A longer gap between two ticks means that this process was paused and could not receive anything.</summary>

@@ -204,7 +204,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
     }
 
-    /// <summary>Whether a member has more data than this master. Without quorum marks, offsets may be of unrelated histories: a node with keys outranks an empty one, and keys loaded without an offset (a restored file) are outranked only by a mark.</summary>
+    /// <summary>
+    /// Whether a member has more data than this master. Without quorum marks, offsets may be of unrelated histories: a node with keys outranks an empty one,
+    /// and keys loaded without an offset (a restored file) are outranked only by a mark.
+    /// </summary>
     private bool HasMore(QuorumMemberHello member, DataPosition own)
     {
         if (member.Position.Epoch > 0 || own.Epoch > 0)
@@ -252,7 +255,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             }
         }
 
-        _followers[number] = new QuorumFollower(member.Name, member.Token) { CountsFrom = member.IsWhole && handshake.HeardInEpoch == Epoch ? 0 : long.MaxValue };
+        _followers[number] = new QuorumFollower(member.Name,
+            member.Token) { CountsFrom = member.IsWhole && handshake.HeardInEpoch == Epoch ? 0 : long.MaxValue };
     }
 
     /// <summary>Forgets a replica whose connection has closed.</summary>
@@ -400,7 +404,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return votes == Members.Count || (IsBootstrapping && votes >= Majority && _contact.ElapsedMs - _majoritySince >= BootstrapWaitMs);
     }
 
-    /// <summary>Whether to wait for the sentinels to promote a node that has more data. They promote only nodes that a quorum mark names as members, so unless another node has a later mark, waiting for a newcomer would never end.</summary>
+    /// <summary>
+    /// Whether to wait for the sentinels to promote a node that has more data. They promote only nodes that a quorum mark names as members, so unless another
+    /// node has a later mark, waiting for a newcomer would never end.
+    /// </summary>
     private bool IsAwaited(string superior) =>
         IsMember(superior) && (!standing.IsOn || standing.Members.Contains(superior) || !(_contact.ElapsedMs - _majoritySince >= NewcomerWaitMs));
 

@@ -25,7 +25,9 @@ public sealed class QuorumMemberState(string name)
     /// <summary>Whether the node has every write that it ever confirmed.</summary>
     public bool IsWhole { get; private set; }
 
-    /// <summary>A random id of the node's current link to a master. A quorum mark that contains this id must have been written after the link was made.</summary>
+    /// <summary>
+    /// A random id of the node's current link to a master. A quorum mark that contains this id must have been written after the link was made.
+    /// </summary>
     public string Token { get; private set; } = "";
 
     /// <summary>Whether the shard has a quorum at all, as far as this node knows.</summary>

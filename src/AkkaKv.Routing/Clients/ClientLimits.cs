@@ -4,7 +4,10 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Clients;
 
 /// <summary>Bounds the memory that the router holds for a client: first by backpressure, and past the hard limits by closing the connection.</summary>
-/// <remarks>A shared connection to a master cannot be paused for one client. So a client may have only a limited number of requests on shared connections, and after a large reply it uses a dedicated connection for a while.</remarks>
+/// <remarks>
+/// A shared connection to a master cannot be paused for one client. So a client may have only a limited number of requests on shared connections, and after a
+/// large reply it uses a dedicated connection for a while.
+/// </remarks>
 internal sealed class ClientLimits(RoutedClient client)
 {
     /// <summary>The largest request or reply for a shared connection, in bytes; a larger one would delay the other clients.</summary>

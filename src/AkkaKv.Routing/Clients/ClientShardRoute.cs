@@ -61,7 +61,9 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         _ => false,
     });
 
-    /// <summary>The connection for the client's next request to this shard, once <see cref="MustDrain"/> is false; null if no connection is ready yet.</summary>
+    /// <summary>
+    /// The connection for the client's next request to this shard, once <see cref="MustDrain"/> is false; null if no connection is ready yet.
+    /// </summary>
     public MasterConnection? FindConnection(bool mayShare, bool writes)
     {
         if (!shard.TakesRequests)

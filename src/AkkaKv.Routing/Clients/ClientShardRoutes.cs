@@ -15,7 +15,10 @@ internal sealed class ClientShardRoutes(RoutedClient client)
     /// <summary>The client's home lane, to the shard that runs its commands without keys; null until a shard is known.</summary>
     public ClientShardRoute? Home { get; private set; }
 
-    /// <summary>Whether a master has accepted the client since its home connection was last lost. CLIENT KILL and ACL DELUSER look like such a loss, so no request is sent until a master accepts the client again.</summary>
+    /// <summary>
+    /// Whether a master has accepted the client since its home connection was last lost. CLIENT KILL and ACL DELUSER look like such a loss, so no request is
+    /// sent until a master accepts the client again.
+    /// </summary>
     public bool IsAdmitted { get; private set; }
 
     public bool WasAdmitted { get; private set; }

@@ -62,7 +62,10 @@ internal sealed class ClientScripts(RoutedClient client)
         Scripts.Add(client.Loop.Requests.Parse(request)[isLoaded ? 2 : 1], isLoaded);
     }
 
-    /// <summary>Whether a reply may be an ACL denial. Masters load the router's scripts without an ACL check, so a user who may only run EVALSHA must not be able to add a script.</summary>
+    /// <summary>
+    /// Whether a reply may be an ACL denial. Masters load the router's scripts without an ACL check, so a user who may only run EVALSHA must not be able to add
+    /// a script.
+    /// </summary>
     private static bool MayBeDenied(ReadOnlySpan<byte> reply) =>
         reply.StartsWith("-NOPERM "u8) || reply.StartsWith("-NOAUTH "u8) || RouterErrors.HidesReply(reply) || reply.StartsWith("-ERR unknown "u8)
         || reply.StartsWith("-ERR Error compiling "u8) || RouterErrors.SaysNotExecuted(reply);

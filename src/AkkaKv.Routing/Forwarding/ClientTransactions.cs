@@ -22,7 +22,9 @@ internal sealed class ClientTransactions(RoutedClient client)
 
     public long Bytes => Open?.Log.Length ?? 0;
 
-    /// <summary>Records a request in the client's transaction state, in the client's order. Returns an error if the request cannot be part of the open transaction.</summary>
+    /// <summary>
+    /// Records a request in the client's transaction state, in the client's order. Returns an error if the request cannot be part of the open transaction.
+    /// </summary>
     public RouterError? Plan(Request request)
     {
         var action = request.Command.Action;
@@ -212,7 +214,8 @@ internal sealed class ClientTransactions(RoutedClient client)
             return RouterErrors.NotInTransaction;
         }
 
-        if (client.Loop.Shards.HasSlots && request.Command.Rule.To is RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.Cursor or RoutingTarget.Owners
+        if (client.Loop.Shards.HasSlots
+            && request.Command.Rule.To is RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.Cursor or RoutingTarget.Owners
             or RoutingTarget.Query or RoutingTarget.IndexDefinitions)
         {
             return RouterErrors.SeveralShardsInTransaction;

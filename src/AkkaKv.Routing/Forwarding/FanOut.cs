@@ -117,7 +117,9 @@ internal sealed class FanOut(RoutedClient client)
         _ => null,
     };
 
-    /// <summary>Chooses the shards that get a part of the request. Shards may be added or removed while a request waits; a shard that has answered is not asked again.</summary>
+    /// <summary>
+    /// Chooses the shards that get a part of the request. Shards may be added or removed while a request waits; a shard that has answered is not asked again.
+    /// </summary>
     private void ChooseShards(Request request, List<Request> parts)
     {
         var wanted = Shards.All.Where(shard => request.Command.Rule.To switch
@@ -145,7 +147,9 @@ internal sealed class FanOut(RoutedClient client)
         }
     }
 
-    /// <summary>Splits a multi-key request by shard. Each shard gets its keys, each with the arguments up to the next key, and the arguments that follow all keys.</summary>
+    /// <summary>
+    /// Splits a multi-key request by shard. Each shard gets its keys, each with the arguments up to the next key, and the arguments that follow all keys.
+    /// </summary>
     private void Split(Request request, List<int>? keyIndexes)
     {
         var arguments = Pool.Parse(request);

@@ -244,12 +244,18 @@ internal sealed class Forwarder
         return action is RouterAction.Replication or RouterAction.FlushScripts || (to != RoutingTarget.SplitKeys && FanOut.Applies(request));
     }
 
-    /// <summary>Whether later requests must wait for this request's reply. A request for several slots is refused as a whole when one of the slots moves, while the other slots are still served.</summary>
+    /// <summary>
+    /// Whether later requests must wait for this request's reply. A request for several slots is refused as a whole when one of the slots moves, while the
+    /// other slots are still served.
+    /// </summary>
     private bool IsBarrier(Request request) => request.Transaction is not null
         ? request.TransactionOffset == 0 && !Transactions.MayPipeline
         : request.Slot == Request.SeveralSlots && _loop.Shards.AreSlotsMoving;
 
-    /// <summary>Whether a request's slot has just moved. The new owner may refuse the request, then learn of the move and execute the next, so that the first could not be retried in order.</summary>
+    /// <summary>
+    /// Whether a request's slot has just moved. The new owner may refuse the request, then learn of the move and execute the next, so that the first could not
+    /// be retried in order.
+    /// </summary>
     private bool MayComeTooEarly(Request request) => !request.IsQueued && _loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
 
     private bool TrySendWhole(Request request)
@@ -283,7 +289,9 @@ internal sealed class Forwarder
         return _sender.TrySend(request, lane, connection);
     }
 
-    /// <summary>Tries to send the parts of a request for several shards. No part is sent until all can be, so a shard that is down leaves the others unchanged.</summary>
+    /// <summary>
+    /// Tries to send the parts of a request for several shards. No part is sent until all can be, so a shard that is down leaves the others unchanged.
+    /// </summary>
     private bool TrySendParts(Request request)
     {
         var parts = FanOut.MakeParts(request);

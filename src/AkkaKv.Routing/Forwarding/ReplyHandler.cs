@@ -62,7 +62,9 @@ internal sealed class ReplyHandler(RoutedClient client)
         }
     }
 
-    /// <summary>Handles the replies to all requests of the group at the head of the queue. No reply is an error, or longer than <paramref name="longest"/>.</summary>
+    /// <summary>
+    /// Handles the replies to all requests of the group at the head of the queue. No reply is an error, or longer than <paramref name="longest"/>.
+    /// </summary>
     public void OnGroupReplies(MasterConnection connection, Request group, ReadOnlySpan<byte> replies, int longest)
     {
         if (client.IsGone)

@@ -30,7 +30,9 @@ internal sealed class RequestRecovery(RoutedClient client)
         ? !request.IsQueued && (transaction.Effects & ~RequestEffects.Reads) != 0
         : request.Command.MayWrite;
 
-    /// <summary>Retries or fails the client's refused and lost requests. Returns whether a request had been refused before, so that its retry should be delayed.</summary>
+    /// <summary>
+    /// Retries or fails the client's refused and lost requests. Returns whether a request had been refused before, so that its retry should be delayed.
+    /// </summary>
     public bool Run()
     {
         var sent = ListSent();

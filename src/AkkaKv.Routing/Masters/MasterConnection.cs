@@ -243,7 +243,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Returns true if the complete value is a push message, and has been handled.</summary>
     protected virtual bool TryTakePush(ReadOnlySpan<byte> frame) => false;
 
-    /// <summary>Answers a whole request group from the received bytes. Returns false, and consumes nothing, unless it is the group's turn and all its replies have arrived without an error.</summary>
+    /// <summary>
+    /// Answers a whole request group from the received bytes. Returns false, and consumes nothing, unless it is the group's turn and all its replies have
+    /// arrived without an error.
+    /// </summary>
     private bool TryAnswerGroup(Request group, ReadOnlySpan<byte> bytes, ref int position)
     {
         var client = group.Lane!.Client;
@@ -376,7 +379,8 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
                 return;
             }
 
-            // The connection's state is sent without waiting for the reply to the router's proof of the secret. If the proof fails, those requests fail too, and the connection is closed.
+            // The connection's state is sent without waiting for the reply to the router's proof of the secret. If the proof fails, those requests fail too,
+            // and the connection is closed.
             Ask(trust.View, OnProofAnswered);
         }
 

@@ -8,7 +8,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// <summary>The pause between attempts to connect to a shard's master, in milliseconds.</summary>
     public const long ReconnectMs = 40;
 
-    /// <summary>The maximum number of shared connections to one master. If every client logs in as a different user, more would only use up the master's client limit.</summary>
+    /// <summary>
+    /// The maximum number of shared connections to one master. If every client logs in as a different user, more would only use up the master's client limit.
+    /// </summary>
     private const int SharedMax = 512;
 
     /// <summary>How long requests wait for the subscribers to arrive at a new master.</summary>
@@ -71,7 +73,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// <summary>Whether the shard's master is so new that requests are held until the subscribers have resubscribed there.</summary>
     public bool AwaitsSubscribers => loop.NowMs < _resubscribeUntilMs;
 
-    /// <summary>Whether requests may be sent to the shard. False while they are held for a handover, or for subscribers that would miss their messages.</summary>
+    /// <summary>
+    /// Whether requests may be sent to the shard. False while they are held for a handover, or for subscribers that would miss their messages.
+    /// </summary>
     public bool TakesRequests => !IsHandingOver && (!AwaitsSubscribers || !loop.Common.IsResubscribing);
 
     public void Update(MasterAddress? master, bool isReportedDown, bool hasSlots, bool isInUse)

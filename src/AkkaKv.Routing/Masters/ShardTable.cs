@@ -37,7 +37,9 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
     /// <summary>The owner of a slot. An unassigned slot goes to the first shard, which replies with the error.</summary>
     public RoutedShard OwnerOf(int slot) => _shards[Map is { } map ? Math.Max(0, map.IndexOfOwner(slot)) : 0];
 
-    /// <summary>Whether a slot has moved so recently that its new owner may not know of the move yet. For a request with several slots, whether any slot has.</summary>
+    /// <summary>
+    /// Whether a slot has moved so recently that its new owner may not know of the move yet. For a request with several slots, whether any slot has.
+    /// </summary>
     public bool HasJustMoved(int slot) =>
         loop.NowMs < _anyArrivesUntilMs && (slot == Request.SeveralSlots || (slot >= 0 && loop.NowMs < _arrivesUntilMs![slot]));
 

@@ -11,8 +11,12 @@ namespace AkkaKv.Routing.Masters;
 /// <param name="IsNoTouch">Whether the clients have turned on CLIENT NO-TOUCH.</param>
 internal sealed record SharedConnectionIdentity(string User, bool HasPassword, bool IsResp3, string Database, bool IsNoTouch);
 
-/// <summary>A connection to a master that carries the plain requests of many clients, so that the master reads and answers them in batches. Each client has logged in on a dedicated connection. Reads and writes use separate shared connections, because a write that the master holds back also holds all requests behind it.</summary>
-internal sealed class SharedConnection(RoutedShard shard, MasterAddress address, SharedConnectionIdentity identity, bool carriesWrites) : MasterConnection(shard, address)
+/// <summary>
+/// A connection to a master that carries the plain requests of many clients, so that the master reads and answers them in batches. Each client has logged in on
+/// a dedicated connection. Reads and writes use separate shared connections, because a write that the master holds back also holds all requests behind it.
+/// </summary>
+internal sealed class SharedConnection(RoutedShard shard, MasterAddress address, SharedConnectionIdentity identity, bool carriesWrites)
+    : MasterConnection(shard, address)
 {
     /// <summary>After a shared connection's setup has failed, clients use their own connections for this long.</summary>
     private const long RetryMs = 1_000;

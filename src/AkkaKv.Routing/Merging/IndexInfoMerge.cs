@@ -11,7 +11,9 @@ namespace AkkaKv.Routing.Merging;
 /// </summary>
 internal static class IndexInfoMerge
 {
-    /// <summary>The FT.INFO entries that contain nested statistics. Other nested entries are the index definition, in which any word may be a user-chosen name.</summary>
+    /// <summary>
+    /// The FT.INFO entries that contain nested statistics. Other nested entries are the index definition, in which any word may be a user-chosen name.
+    /// </summary>
     private static readonly string[] Nested = ["cursor_stats", "Index Errors"];
 
     private static readonly string[] Defining = ["index_name", "index_options", "index_definition", "attributes", "stopwords_list"];

@@ -4,7 +4,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Requests;
 
-/// <summary>A router loop's pool of request objects, which avoids allocations. It also parses a stored request's arguments again when they are needed.</summary>
+/// <summary>
+/// A router loop's pool of request objects, which avoids allocations. It also parses a stored request's arguments again when they are needed.
+/// </summary>
 internal sealed class RequestPool
 {
     private const int KeptMax = 8 * 1024;

@@ -16,7 +16,8 @@ internal sealed class RoutedCommand
         Rule = row.Routing ?? throw new InvalidOperationException($"The row of {row.FullName} has no routing rule.");
         Action = Rule.Action;
         MayBlock = row.Has(CommandFlags.Blocking) || Rule.To == RoutingTarget.WrittenShards;
-        var reportsOnly = Rule.To == RoutingTarget.Router || (Rule.To == RoutingTarget.AllShards && !Rule.Changes) || Rule.Merge == ReplyMergeMode.Clients || Name == "config|get";
+        var reportsOnly = Rule.To == RoutingTarget.Router || (Rule.To == RoutingTarget.AllShards && !Rule.Changes) || Rule.Merge == ReplyMergeMode.Clients
+            || Name == "config|get";
         MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript)
             || (row.Has(CommandFlags.Admin) && !reportsOnly);
 

@@ -2,8 +2,14 @@ using AkkaKv.Routing.Clients;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>The queue of clients, from all router loops, that want to change search index definitions, in the order in which all shards get their changes. Safe from any thread.</summary>
-/// <remarks>FLUSHALL and FLUSHDB drop the indexes, so they are queued with the index definition changes. Their order among themselves does not matter, so they never wait for each other.</remarks>
+/// <summary>
+/// The queue of clients, from all router loops, that want to change search index definitions, in the order in which all shards get their changes. Safe from any
+/// thread.
+/// </summary>
+/// <remarks>
+/// FLUSHALL and FLUSHDB drop the indexes, so they are queued with the index definition changes. Their order among themselves does not matter, so they never
+/// wait for each other.
+/// </remarks>
 internal sealed class DefinitionChangeQueue
 {
     private readonly Lock _gate = new();

@@ -4,7 +4,9 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>A client's entry in the <see cref="DefinitionChangeQueue"/>. One entry per client is enough, because requests that change index definitions run alone.</summary>
+/// <summary>
+/// A client's entry in the <see cref="DefinitionChangeQueue"/>. One entry per client is enough, because requests that change index definitions run alone.
+/// </summary>
 internal sealed class DefinitionChangeTicket(RoutedClient client)
 {
     private LinkedListNode<DefinitionChangeQueue.QueuedDefinitionChange>? _node;
@@ -19,7 +21,10 @@ internal sealed class DefinitionChangeTicket(RoutedClient client)
 
     private DefinitionChangeQueue Line => Loop.Common.Changes;
 
-    /// <summary>Whether it is the turn of a request that changes index definitions. If not, the request is checked again later, or gets an error if the queue does not move.</summary>
+    /// <summary>
+    /// Whether it is the turn of a request that changes index definitions. If not, the request is checked again later, or gets an error if the queue does not
+    /// move.
+    /// </summary>
     public bool TryTake(Request request)
     {
         var isFlush = request.Command.Name is "flushall" or "flushdb";

@@ -10,7 +10,9 @@ namespace AkkaKv.Routing.Searching;
 /// </summary>
 internal abstract class MultiRoundRequest(RoutedClient client, Request request)
 {
-    /// <summary>How long to retry while shards disagree on an index definition: another client's FT.CREATE or FT.ALTER may still be on its way to some shards.</summary>
+    /// <summary>
+    /// How long to retry while shards disagree on an index definition: another client's FT.CREATE or FT.ALTER may still be on its way to some shards.
+    /// </summary>
     protected const long DisagreementMs = 1_000;
 
     /// <summary>Minimum number of attempts, because one slow round may use up the whole retry time.</summary>
@@ -40,7 +42,9 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     /// <summary>The shard of each part. A part that the router has answered itself has no lane any more.</summary>
     protected List<RoutedShard> Asked { get; } = [];
 
-    /// <summary>Replaces the request's per-shard parts with those of the next round, or of the same round after a slot map change. No part may be in flight.</summary>
+    /// <summary>
+    /// Replaces the request's per-shard parts with those of the next round, or of the same round after a slot map change. No part may be in flight.
+    /// </summary>
     public void ReplaceParts()
     {
         var parts = request.Details!.Parts ??= [];

@@ -1,6 +1,9 @@
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>Translates Lua 5.1 expressions to Lua 5.4. It wraps the operands of <c>..</c> in a function that formats numbers as 5.1 does, and renames identifiers that are special only in 5.4. The lexer makes numbers floating-point.</summary>
+/// <summary>
+/// Translates Lua 5.1 expressions to Lua 5.4. It wraps the operands of <c>..</c> in a function that formats numbers as 5.1 does, and renames identifiers that
+/// are special only in 5.4. The lexer makes numbers floating-point.
+/// </summary>
 /// <param name="tokens">The tokens of the Lua chunk to translate.</param>
 /// <param name="edits">Collects the edits to the chunk.</param>
 /// <param name="functionBody">Translates the parameters and body of a function, given the line of its <c>function</c> keyword.</param>

@@ -5,6 +5,9 @@ internal sealed class Variable(string name)
 {
     public string Name { get; } = name;
 
-    /// <summary>Whether the script assigns the variable a function literal or a table constructor. A call through the variable then most likely reaches the script's own function, not a library's.</summary>
+    /// <summary>
+    /// Whether the script assigns the variable a function literal or a table constructor. A call through the variable then most likely reaches the script's own
+    /// function, not a library's.
+    /// </summary>
     public bool IsDefinedByScript { get; set; }
 }

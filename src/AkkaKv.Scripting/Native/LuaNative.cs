@@ -33,7 +33,8 @@ internal static unsafe partial class LuaNative
     public static readonly nint RaiseFunction = NativeLibrary.GetExport(LuaLibrary.Handle, "lua_error");
 
     [LibraryImport(Library, EntryPoint = "lua_newstate")]
-    public static partial nint NewState(delegate* unmanaged[Cdecl]<LuaAllocator.LuaHeapState*, void*, nuint, nuint, void*> allocator, LuaAllocator.LuaHeapState* userData);
+    public static partial nint NewState(
+        delegate* unmanaged[Cdecl]<LuaAllocator.LuaHeapState*, void*, nuint, nuint, void*> allocator, LuaAllocator.LuaHeapState* userData);
 
     [LibraryImport(Library, EntryPoint = "lua_close")]
     public static partial void Close(nint state);

@@ -10,7 +10,9 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Aggregation;
 
-/// <summary>A parsed FT.AGGREGATE. Each shard runs the pipeline up to the first GROUPBY, SORTBY, LIMIT or KNN, and returns the collected rows as its partial result.</summary>
+/// <summary>
+/// A parsed FT.AGGREGATE. Each shard runs the pipeline up to the first GROUPBY, SORTBY, LIMIT or KNN, and returns the collected rows as its partial result.
+/// </summary>
 public sealed class AggregateRequest : IQueryRequest
 {
     private const int DialectOfAllMatches = 3;

@@ -64,7 +64,9 @@ internal static class Operators
         _ => Math.Pow(a, b),
     };
 
-    /// <summary>Compares two values. A text compared with a number is parsed as a number; returns null if that fails. As in Redis, NaN equals every number.</summary>
+    /// <summary>
+    /// Compares two values. A text compared with a number is parsed as a number; returns null if that fails. As in Redis, NaN equals every number.
+    /// </summary>
     private static int? Compare(Value left, Value right)
     {
         (left, right) = (left.FirstOrSelf(), right.FirstOrSelf());

@@ -114,5 +114,6 @@ internal readonly unsafe struct DocumentRecord
 
     public bool HasExpired(int field, long nowMs) => ExpiryOf(field) is not Database.NoExpiry and long expireAtMs && nowMs > expireAtMs;
 
-    private readonly record struct DocumentRecordHeader(TermSummary Summary, float Score, int OccurrenceCount, ushort PartCount, byte SizeClass, bool HasExpiringFields);
+    private readonly record struct DocumentRecordHeader(
+        TermSummary Summary, float Score, int OccurrenceCount, ushort PartCount, byte SizeClass, bool HasExpiringFields);
 }

@@ -124,8 +124,12 @@ public sealed unsafe class DocumentTable
         }
     }
 
-    /// <summary>Registers a running query. Until <see cref="EndReading"/>, all document ids and keys are retained, and written documents are added to <paramref name="written"/>.</summary>
-    internal LinkedListNode<RunningQueryRegistration> BeginReading(DocumentSet written) => _readers.AddLast(new RunningQueryRegistration(++_lastReader, written));
+    /// <summary>
+    /// Registers a running query. Until <see cref="EndReading"/>, all document ids and keys are retained, and written documents are added to
+    /// <paramref name="written"/>.
+    /// </summary>
+    internal LinkedListNode<RunningQueryRegistration> BeginReading(DocumentSet written) =>
+        _readers.AddLast(new RunningQueryRegistration(++_lastReader, written));
 
     /// <summary>Tells the running queries that a document is about to be written.</summary>
     internal void NoteWrite(int document)

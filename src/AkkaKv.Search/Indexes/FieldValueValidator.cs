@@ -6,7 +6,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Validates single field values of hashes and JSON documents, and adds them to <see cref="Values"/>. When a method returns false, <see cref="Reason"/> says why.</summary>
+/// <summary>
+/// Validates single field values of hashes and JSON documents, and adds them to <see cref="Values"/>. When a method returns false, <see cref="Reason"/> says
+/// why.
+/// </summary>
 internal sealed class FieldValueValidator(DocumentValues values)
 {
     /// <summary>

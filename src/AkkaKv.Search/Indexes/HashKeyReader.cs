@@ -7,7 +7,9 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Reads the indexed fields of a hash. An expired field counts as missing. A field that will expire is indexed with its expiry time, which queries check.</summary>
+/// <summary>
+/// Reads the indexed fields of a hash. An expired field counts as missing. A field that will expire is indexed with its expiry time, which queries check.
+/// </summary>
 internal sealed class HashKeyReader(IndexDefinition definition) : KeyReader(definition)
 {
     private readonly byte[][] _names = [.. definition.Fields.Select(field => Encoding.Latin1.GetBytes(field.Identifier))];

@@ -7,7 +7,10 @@ using AkkaKv.Search.Vectors;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Reads the indexed fields of a JSON document. A field has several values if its path matches several times or matches an array. A JSON null adds no value, but the field does not count as missing.</summary>
+/// <summary>
+/// Reads the indexed fields of a JSON document. A field has several values if its path matches several times or matches an array. A JSON null adds no value,
+/// but the field does not count as missing.
+/// </summary>
 internal sealed class JsonKeyReader(IndexDefinition definition) : KeyReader(definition)
 {
     private readonly JsonPathEvaluator _evaluator = new();

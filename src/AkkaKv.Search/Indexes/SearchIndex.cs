@@ -111,7 +111,9 @@ public sealed class SearchIndex : IDisposable
     }
 
     /// <summary>Reads a key as it is now, and adds, updates or removes its document. The key is not changed, nor is its access clock.</summary>
-    /// <exception cref="OutOfMemoryException">Memory ran out. The key is then not indexed and can be refreshed again; the rest of the index is intact.</exception>
+    /// <exception cref="OutOfMemoryException">
+    /// Memory ran out. The key is then not indexed and can be refreshed again; the rest of the index is intact.
+    /// </exception>
     public void Refresh(ReadOnlySpan<byte> key, long nowMs)
     {
         Documents.FreeRetired(RetiredFreedPerWrite);

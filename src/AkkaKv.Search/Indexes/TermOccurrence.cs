@@ -1,6 +1,9 @@
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Encodes an occurrence of a term in a document. A word's occurrence also has its text field's bit number and its position. Occurrences sort by term, then by position.</summary>
+/// <summary>
+/// Encodes an occurrence of a term in a document. A word's occurrence also has its text field's bit number and its position. Occurrences sort by term, then by
+/// position.
+/// </summary>
 internal static class TermOccurrence
 {
     public const int PositionMax = (1 << (32 - FieldBits)) - 1;

@@ -6,7 +6,10 @@ namespace AkkaKv.Search.Matching;
 /// <summary>State shared by the conditions of one query, including the document under test.</summary>
 internal sealed class MatchContext
 {
-    /// <summary>The work limit for testing one document. The test runs in one step so that the document cannot change, and this bounds the step to some tens of milliseconds.</summary>
+    /// <summary>
+    /// The work limit for testing one document. The test runs in one step so that the document cannot change, and this bounds the step to some tens of
+    /// milliseconds.
+    /// </summary>
     public const int UnitsPerDocumentMax = 1 << 20;
 
     public MatchContext(SearchIndex index, long nowMs, Scorer scorer)

@@ -61,7 +61,11 @@ public sealed class QueryMatcher : IDisposable
         return names;
     }
 
-    /// <summary>Passes each visible match once to <paramref name="accept"/>, until that returns false. The document matches at the time of the call. With KNN, unchanged documents come by distance and then by key; otherwise there is no order. A caller that needs more than a microsecond per match reports it with <see cref="Charge"/>.</summary>
+    /// <summary>
+    /// Passes each visible match once to <paramref name="accept"/>, until that returns false. The document matches at the time of the call. With KNN, unchanged
+    /// documents come by distance and then by key; otherwise there is no order. A caller that needs more than a microsecond per match reports it with
+    /// <see cref="Charge"/>.
+    /// </summary>
     public IEnumerable<WorkStep> Run(Func<Match, bool> accept)
     {
         IEnumerable<WorkStep> statistics = _hasStatistics || _context.Scoring.Scorer == Scorer.None ? [] : _context.Statistics.Read(_scope.Statistics, Meter);
@@ -238,7 +242,10 @@ public sealed class QueryMatcher : IDisposable
         }
     }
 
-    /// <summary>Finds the nearest documents that pass the filter. A cheap filter that leaves many documents is tested inside the vector search; any other filter is evaluated first.</summary>
+    /// <summary>
+    /// Finds the nearest documents that pass the filter. A cheap filter that leaves many documents is tested inside the vector search; any other filter is
+    /// evaluated first.
+    /// </summary>
     private IEnumerable<WorkStep> FindNearest(NearestRequest request, CandidateSource candidates, Func<int, bool> passes, List<int> hits)
     {
         VectorQuery query = _vector!;

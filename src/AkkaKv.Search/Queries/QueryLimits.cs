@@ -9,7 +9,9 @@ internal static class QueryLimits
     /// <summary>The maximum bytes of all words searched in text fields. Stemming makes words cost more than tags.</summary>
     public const int WordBytesMax = 64 * 1024;
 
-    /// <summary>The maximum nesting of parentheses, negations, optional parts and field names in a query. Redis's parser stops at about the same depth.</summary>
+    /// <summary>
+    /// The maximum nesting of parentheses, negations, optional parts and field names in a query. Redis's parser stops at about the same depth.
+    /// </summary>
     public const int DepthMax = 256;
 
     /// <summary>The maximum number of words, tags, ranges, attributes and operators.</summary>

@@ -20,7 +20,10 @@ internal sealed class QueryOptionsReader(int defaultDialect)
     /// <summary>The scoring function chosen by SCORER.</summary>
     public Scorer Scorer { get; private set; } = Scorer.Bm25Std;
 
-    /// <summary>Parses the option at <paramref name="position"/> and moves past it. Returns false and changes nothing unless both FT.SEARCH and FT.AGGREGATE have the option.</summary>
+    /// <summary>
+    /// Parses the option at <paramref name="position"/> and moves past it. Returns false and changes nothing unless both FT.SEARCH and FT.AGGREGATE have the
+    /// option.
+    /// </summary>
     public bool TryRead(in Arguments arguments, ref int position)
     {
         var cursor = new ArgumentCursor(arguments, position);

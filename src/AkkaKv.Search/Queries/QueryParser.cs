@@ -3,7 +3,9 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Queries;
 
 /// <summary>Parses the query of FT.SEARCH and FT.AGGREGATE.</summary>
-/// <remarks>The parser represents a query part of only stop words as a null node. Unlike a <see cref="MatchNothingNode"/>, it is dropped from its parent.</remarks>
+/// <remarks>
+/// The parser represents a query part of only stop words as a null node. Unlike a <see cref="MatchNothingNode"/>, it is dropped from its parent.
+/// </remarks>
 public sealed class QueryParser
 {
     private readonly QueryReader _reader;

@@ -24,6 +24,8 @@ public enum PatternKind
 
 /// <summary>A query pattern that selects indexed words or tags.</summary>
 /// <param name="Kind">How the pattern is compared with a term.</param>
-/// <param name="Text">The pattern's text as terms are indexed: without escapes, and in lower case unless the field is case-sensitive. A wildcard keeps its escapes.</param>
+/// <param name="Text">
+/// The pattern's text as terms are indexed: without escapes, and in lower case unless the field is case-sensitive. A wildcard keeps its escapes.
+/// </param>
 /// <param name="EditsMax">The Levenshtein distance of a fuzzy pattern.</param>
 public sealed record TermPattern(PatternKind Kind, byte[] Text, int EditsMax = 0);

@@ -13,7 +13,10 @@ namespace AkkaKv.Search.Schema;
 public readonly record struct IndexUsage(long Queries, int Cursors, int CursorsMax, int ServerCursors);
 
 /// <summary>The reply of FT.INFO.</summary>
-/// <remarks>FT.INFO's field names, order and types match Redis 8, because some clients read by position. For the same reason, figures for structures that only Redis has are reported as zeros.</remarks>
+/// <remarks>
+/// FT.INFO's field names, order and types match Redis 8, because some clients read by position. For the same reason, figures for structures that only Redis has
+/// are reported as zeros.
+/// </remarks>
 public static class IndexInfoReply
 {
     /// <summary>The figures, at any level of the reply, whose value for a cluster is the sum of its shards'. A word counts in each shard that has it.</summary>
@@ -57,7 +60,8 @@ public static class IndexInfoReply
                 ("index_capacity", usage.CursorsMax), ("index_total", usage.Cursors),
             ])),
             ("stopwords_list", index.StopWords),
-            ("Index Errors", new IndexInfoMap([.. Errors(new(figures.Failures, figures.LastError, figures.LastErrorKey)), ("background indexing status", "OK")])),
+            ("Index Errors",
+                new IndexInfoMap([.. Errors(new(figures.Failures, figures.LastError, figures.LastErrorKey)), ("background indexing status", "OK")])),
             ("field statistics", index.Fields.Select(field => Statistics(field, figures)).ToArray()),
         ]));
 
@@ -121,7 +125,8 @@ public static class IndexInfoReply
     private static double Average(long sum, long count) => count == 0 ? 0 : (double)sum / count;
 
     private static IndexInfoMap Statistics(FieldDefinition field, IndexStatistics figures) => new(
-        [("identifier", field.Identifier), ("attribute", field.Name), ("Index Errors", new IndexInfoMap(Errors(figures.Fields.ElementAtOrDefault(field.Number))))]);
+        [("identifier", field.Identifier), ("attribute", field.Name),
+            ("Index Errors", new IndexInfoMap(Errors(figures.Fields.ElementAtOrDefault(field.Number))))]);
 
     private static (string, object?)[] Errors(FieldFailures failures) =>
         [("indexing failures", failures.Count), ("last indexing error", failures.LastError ?? "N/A"),

@@ -37,7 +37,9 @@ internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.Q
         _heap.Enqueue((match, version), ResultRow.CopyOf(rank));
     }
 
-    /// <summary>Moves the kept matches, except the first <paramref name="skipped"/>, to <paramref name="target"/>, from which they pop in result order.</summary>
+    /// <summary>
+    /// Moves the kept matches, except the first <paramref name="skipped"/>, to <paramref name="target"/>, from which they pop in result order.
+    /// </summary>
     public IEnumerable<WorkStep> MoveTo(Stack<SearchCandidate> target, int skipped, StepMeter meter)
     {
         while (_heap.Count > skipped && _heap.TryDequeue(out (Match Match, uint Version) found, out ResultRow? row))

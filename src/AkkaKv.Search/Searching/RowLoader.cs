@@ -16,7 +16,9 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
     private readonly List<(byte[] Name, byte[]? Value)> _fields = [];
     private readonly ArrayBufferWriter<byte> _packed = new();
 
-    /// <summary>Reads a match's sort values, which are valid until the next step. Distances, numbers and SORTABLE fields come from the index, other fields from the key.</summary>
+    /// <summary>
+    /// Reads a match's sort values, which are valid until the next step. Distances, numbers and SORTABLE fields come from the index, other fields from the key.
+    /// </summary>
     public ResultSortKey RankOf(Match match)
     {
         var rank = new ResultSortKey

@@ -188,7 +188,10 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
         }
     }
 
-    /// <summary>Builds the reply's columns. As in Redis, distances come first, then the SORTBY field, then the others in RETURN's order. Of duplicate names, the first counts.</summary>
+    /// <summary>
+    /// Builds the reply's columns. As in Redis, distances come first, then the SORTBY field, then the others in RETURN's order. Of duplicate names, the first
+    /// counts.
+    /// </summary>
     private ResultColumn[] ColumnsOf(List<string> distances)
     {
         List<string> leading = _sortName is null ? distances : [.. distances, _sortName];

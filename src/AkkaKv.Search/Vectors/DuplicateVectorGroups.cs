@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>Keeps frequently duplicated vectors, such as placeholders for missing embeddings, in groups outside the graph. In the graph the duplicates would use up their neighbourhood's links and trap a walk. A search compares its query with one copy per group.</summary>
+/// <summary>
+/// Keeps frequently duplicated vectors, such as placeholders for missing embeddings, in groups outside the graph. In the graph the duplicates would use up
+/// their neighbourhood's links and trap a walk. A search compares its query with one copy per group.
+/// </summary>
 internal sealed unsafe class DuplicateVectorGroups(NativeHeap heap)
 {
     /// <summary>The number of identical vectors in the graph at which further copies go into a separate group.</summary>

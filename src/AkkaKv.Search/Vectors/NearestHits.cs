@@ -2,7 +2,9 @@ namespace AkkaKv.Search.Vectors;
 
 /// <summary>Keeps the nearest of the hits that it is offered: a binary heap with the farthest on top.</summary>
 /// <param name="countMax">The maximum number of nearest hits to keep.</param>
-/// <param name="expected">The most hits to expect unless documents are added. The heap is preallocated, because growing a large one would be a long step.</param>
+/// <param name="expected">
+/// The most hits to expect unless documents are added. The heap is preallocated, because growing a large one would be a long step.
+/// </param>
 /// <param name="tieOrder">Orders documents at equal distance; see <see cref="NearestRequest.TieOrder"/>.</param>
 internal sealed class NearestHits(int countMax, int expected, Comparison<int> tieOrder)
 {

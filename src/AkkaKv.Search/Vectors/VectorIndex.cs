@@ -59,7 +59,9 @@ internal sealed unsafe class VectorIndex
 
     public GraphRoot* Graph { get; }
 
-    /// <summary>The groups of duplicate vectors. Vectors move from the backlog to these groups instead of the graph, so a search reads the backlog first.</summary>
+    /// <summary>
+    /// The groups of duplicate vectors. Vectors move from the backlog to these groups instead of the graph, so a search reads the backlog first.
+    /// </summary>
     public DuplicateVectorGroups Copies { get; }
 
     /// <summary>The working memory of the last search, for the next one.</summary>

@@ -24,7 +24,9 @@ internal sealed unsafe class VectorQuery
 
     public VectorIndex Index { get; }
 
-    /// <summary>A document's distance from the query as Redis reports it, but infinite if that is not a finite number. NaN if the document has no vector.</summary>
+    /// <summary>
+    /// A document's distance from the query as Redis reports it, but infinite if that is not a finite number. NaN if the document has no vector.
+    /// </summary>
     public double DistanceTo(int document)
     {
         var node = Index.NodeOf(document);

@@ -105,7 +105,10 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
         return total - refused < monitor.NeededVotes && won < monitor.NeededVotes;
     }
 
-    /// <summary>Counts the granted or refused votes of current voters only. A discovered voter may have restarted with another id since it answered, and must not count twice.</summary>
+    /// <summary>
+    /// Counts the granted or refused votes of current voters only. A discovered voter may have restarted with another id since it answered, and must not count
+    /// twice.
+    /// </summary>
     private int CountAnswers(bool granted) => _answers.Count(answer => answer.Value == granted && monitor.Voters.Includes(answer.Key));
 
     /// <summary>

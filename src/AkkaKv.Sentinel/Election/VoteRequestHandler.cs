@@ -19,7 +19,8 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
 
         if (!request.SparesLease && !leases.IsFree)
         {
-            // The master still holds this sentinel's lease grant. Answer the vote request when the grant expires, or when this sentinel also sees that the master's process is dead.
+            // The master still holds this sentinel's lease grant. Answer the vote request when the grant expires, or when this sentinel also sees that the
+            // master's process is dead.
             _postponed = (request, monitor.Now + monitor.Timings.ElectionTimeoutMs);
             return;
         }

@@ -3,7 +3,10 @@ namespace AkkaKv.Sentinel;
 /// <summary>The outcome of <c>SENTINEL ACCEPT-DATA-LOSS</c>: which data node leads afterwards, and which writes may be lost.</summary>
 internal static class DataLossPlan
 {
-    /// <summary>An accepted data loss advances the epoch to the next multiple of this number. Only that jump lets data nodes distinguish a user's consent from sentinels that lost their state (EpochGeneration).</summary>
+    /// <summary>
+    /// An accepted data loss advances the epoch to the next multiple of this number. Only that jump lets data nodes distinguish a user's consent from sentinels
+    /// that lost their state (EpochGeneration).
+    /// </summary>
     private const long GenerationLength = 1_000_000_000;
 
     /// <summary>Advice on both forms of SENTINEL ACCEPT-DATA-LOSS, for messages that explain why a shard has no master.</summary>
@@ -84,7 +87,10 @@ internal static class DataLossPlan
         return $"{name}: epoch {report.Epoch}, offset {QuorumReplicaSelection.AmountOf(member).Offset}, {state}";
     }
 
-    /// <summary>Whether another node has more data than the master, by the master's own rule (QuorumLeadership): keys that were loaded without an offset are outranked only by a node with a quorum mark.</summary>
+    /// <summary>
+    /// Whether another node has more data than the master, by the master's own rule (QuorumLeadership): keys that were loaded without an offset are outranked
+    /// only by a node with a quorum mark.
+    /// </summary>
     private static bool Outranks(WatchedInstance other, WatchedMaster master) => master is { Offset: 0, Quorum.HasUnmarkedKeys: true }
         ? other.Quorum!.Epoch > 0
         : QuorumReplicaSelection.AmountOf(other).CompareTo(QuorumReplicaSelection.AmountOf(master)) > 0;

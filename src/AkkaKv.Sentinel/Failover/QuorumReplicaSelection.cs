@@ -4,7 +4,10 @@ namespace AkkaKv.Sentinel;
 /// Chooses the replica to promote in a shard with a quorum. The reports of a majority of the members show which nodes have every acknowledged write. Among
 /// those it prefers one that has already taken over, then the smallest priority (0 last), then the most data, then the smallest run id.
 /// </summary>
-/// <remarks>The new master verifies for itself that it has every acknowledged write (QuorumLeadership). Checking at the sentinel as well avoids a promotion that must fail, and tells the operator why.</remarks>
+/// <remarks>
+/// The new master verifies for itself that it has every acknowledged write (QuorumLeadership). Checking at the sentinel as well avoids a promotion that must
+/// fail, and tells the operator why.
+/// </remarks>
 internal static class QuorumReplicaSelection
 {
     /// <summary>Whether the shard has a quorum. A mark on a data node proves it to sentinels that lost their state.</summary>

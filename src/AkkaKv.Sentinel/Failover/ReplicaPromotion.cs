@@ -186,7 +186,10 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
         && !(instance.RefreshAskedAt >= failover.StartedAt)
         && (instance is WatchedReplica ? !instance.IsDown : QuorumReplicaSelection.IsNeeded(monitor) && !IsMasterDispensable);
 
-    /// <summary>Whether the choice of a replica need not wait for a silent master, which may be frozen but still accept connections. Once the quorum is established, any majority of the members is enough.</summary>
+    /// <summary>
+    /// Whether the choice of a replica need not wait for a silent master, which may be frozen but still accept connections. Once the quorum is established, any
+    /// majority of the members is enough.
+    /// </summary>
     private bool IsMasterDispensable => monitor.Master.Link.IsSilent && monitor.MasterEpoch.IsEstablished;
 
     /// <summary>

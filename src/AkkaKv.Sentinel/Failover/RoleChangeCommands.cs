@@ -16,7 +16,9 @@ internal static class RoleChangeCommands
     public static void Follow(InstanceLink link, HostPort master) =>
         Send(link, master.Host, master.Port.ToString(System.Globalization.CultureInfo.InvariantCulture), disconnects: true);
 
-    /// <summary>Sends FAILOVER, so that the master waits until the replica has caught up and hands over its role. After a timeout the master keeps its role.</summary>
+    /// <summary>
+    /// Sends FAILOVER, so that the master waits until the replica has caught up and hands over its role. After a timeout the master keeps its role.
+    /// </summary>
     public static void HandOver(InstanceLink master, HostPort replica, long pauseMaxMs) => master.Send(
         SentCommandPurpose.Handover,
         "FAILOVER",

@@ -128,7 +128,9 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>Answers the waiting lease requests that can be granted. Call it at the end of a step, so that the state behind a grant is persisted first.</summary>
+    /// <summary>
+    /// Answers the waiting lease requests that can be granted. Call it at the end of a step, so that the state behind a grant is persisted first.
+    /// </summary>
     public void Grant()
     {
         for (var index = _waiting.Count - 1; index >= 0; index--)

@@ -54,7 +54,9 @@ public sealed record HandoverRequest(string MasterName, string RunId, int Term) 
 /// <param name="Term">The master's term, copied from its lease request.</param>
 /// <param name="AskedAt">The time of the lease request on the master's clock, copied from the request.</param>
 /// <param name="SentinelId">The id of the sentinel that grants the lease.</param>
-/// <param name="LengthMs">The length of the lease grant in milliseconds; 0 if it is refused because another master has had the requested <see cref="Epoch"/>.</param>
+/// <param name="LengthMs">
+/// The length of the lease grant in milliseconds; 0 if it is refused because another master has had the requested <see cref="Epoch"/>.
+/// </param>
 /// <param name="Needed">The number of grants that a lease needs: a majority of the voters. 0: some voters grant no leases, so masters are not fenced.</param>
 public sealed record LeaseGrant(string MasterName, string RunId, int Term, long AskedAt, string SentinelId, long LengthMs, int Needed)
     : LeaseMessage(MasterName, RunId, Term)

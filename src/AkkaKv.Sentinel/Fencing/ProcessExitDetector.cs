@@ -4,13 +4,16 @@ namespace AkkaKv.Sentinel;
 
 /// <summary>Proves that a lease holder's process has exited, so that sentinels need not wait for the lease to expire.</summary>
 /// <remarks>
-/// A master names its beacon (<see cref="IProcessLivenessBeacons"/>) in each request. A sentinel that has found it present runs on the same kernel; if it is later absent, the
-/// process has no thread left that could answer a client. Absence alone proves nothing, because every beacon of another machine is absent. A run id belongs to
-/// one process, so the proof stays valid however late it arrives, and one witness is enough for all sentinels.
+/// A master names its beacon (<see cref="IProcessLivenessBeacons"/>) in each request. A sentinel that has found it present runs on the same kernel; if it is
+/// later absent, the process has no thread left that could answer a client. Absence alone proves nothing, because every beacon of another machine is absent. A
+/// run id belongs to one process, so the proof stays valid however late it arrives, and one witness is enough for all sentinels.
 /// </remarks>
 internal sealed class ProcessExitDetector(MonitorState monitor)
 {
-    /// <summary>The interval between checks of the master's beacon (its proof of life on this machine). The kernel closes a process's sockets one by one, so the beacon may outlast the link by a moment.</summary>
+    /// <summary>
+    /// The interval between checks of the master's beacon (its proof of life on this machine). The kernel closes a process's sockets one by one, so the beacon
+    /// may outlast the link by a moment.
+    /// </summary>
     private const long ProbeEveryMs = 5;
 
     private LeaseRequest? _watched;

@@ -13,7 +13,10 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 internal sealed class InstanceLink
 {
-    /// <summary>How long a node may report its cluster id as pending. A node of this cluster learns the id within a second of its start; a slower node belongs to another cluster, or is cut off.</summary>
+    /// <summary>
+    /// How long a node may report its cluster id as pending. A node of this cluster learns the id within a second of its start; a slower node belongs to
+    /// another cluster, or is cut off.
+    /// </summary>
     private const long PendingMaxMs = 5_000;
 
     private readonly MonitorState _monitor;

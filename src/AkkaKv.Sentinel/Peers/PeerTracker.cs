@@ -130,7 +130,8 @@ internal sealed class PeerTracker(
             return;
         }
 
-        // The switch to the new master saves the config epoch together with that master. If the epoch were saved alone, it would be paired with the former master after a crash.
+        // The switch to the new master saves the config epoch together with that master. If the epoch were saved alone, it would be paired with the former
+        // master after a crash.
         schedule.Reset();
         monitor.RunClientReconfigScript(isLeader: false, monitor.Master.Address, recalled.Master);
         configuration.SwitchTo(recalled.Master);
@@ -183,7 +184,9 @@ internal sealed class PeerTracker(
         EndedRunId = leases.EndedRunId,
     };
 
-    /// <summary>The replicas that this sentinel is connected to. The set is rebuilt only when it changes, because hellos are compared after every step.</summary>
+    /// <summary>
+    /// The replicas that this sentinel is connected to. The set is rebuilt only when it changes, because hellos are compared after every step.
+    /// </summary>
     private AddressSet ConnectedReplicas()
     {
         var count = 0;
@@ -243,7 +246,8 @@ internal sealed class PeerTracker(
         }
 
         monitor.Master.IsConfirmed = true;
-        // Only this case needs an extra write of the confirmed flag. Otherwise it is persisted together with a newly discovered peer, or implied for an elected master.
+        // Only this case needs an extra write of the confirmed flag. Otherwise it is persisted together with a newly discovered peer, or implied for an elected
+        // master.
         if (monitor.ConfigEpoch == 0 && monitor.FindPeer(hello.SenderId) is not null)
         {
             monitor.Persist();

@@ -41,7 +41,9 @@ public static class SentinelClientFilter
         return null;
     }
 
-    /// <summary>Parses CLIENT KILL's filters ID, ADDR, LADDR, TYPE, USER and SKIPME, which must all match. Returns the error text, or null if the arguments are valid.</summary>
+    /// <summary>
+    /// Parses CLIENT KILL's filters ID, ADDR, LADDR, TYPE, USER and SKIPME, which must all match. Returns the error text, or null if the arguments are valid.
+    /// </summary>
     public static string? ForKill(SentinelArguments request, SentinelSession killer, PortAccessControl users, out Func<SentinelSession, bool> matches)
     {
         var conditions = new List<Func<SentinelSession, bool>>();

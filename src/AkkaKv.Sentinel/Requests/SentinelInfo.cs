@@ -59,7 +59,9 @@ public static class SentinelInfo
 {
     private static readonly string[] Sections = ["server", "clients", "stats", "cpu", "sentinel"];
 
-    /// <summary>Builds a sentinel's INFO text for the requested sections. No section, <c>default</c>, <c>all</c> or <c>everything</c> selects all sections.</summary>
+    /// <summary>
+    /// Builds a sentinel's INFO text for the requested sections. No section, <c>default</c>, <c>all</c> or <c>everything</c> selects all sections.
+    /// </summary>
     public static string Write(ReadOnlySpan<string> asked, SentinelProcessStatistics facts, IReadOnlyList<MasterSummary> masters)
     {
         var wanted = asked.ToArray().Select(section => section.ToLowerInvariant()).ToHashSet();

@@ -14,7 +14,9 @@ public sealed record ScriptJob(long Number, IReadOnlyList<string> Arguments)
     /// <summary>The script's process id once the host has reported it; otherwise 0.</summary>
     public int ProcessId { get; internal set; }
 
-    /// <summary>When the script was last started or, while it waits for a retry, when the retry is due; null before the first run. Monotonic milliseconds.</summary>
+    /// <summary>
+    /// When the script was last started or, while it waits for a retry, when the retry is due; null before the first run. Monotonic milliseconds.
+    /// </summary>
     public long? StartAt { get; internal set; }
 
     /// <summary>How many times the script has been started.</summary>

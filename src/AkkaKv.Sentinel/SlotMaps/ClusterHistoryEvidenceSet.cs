@@ -108,7 +108,10 @@ public sealed class ClusterHistoryEvidenceSet
 
     private bool CanServe(string shard) => Of(shard) is { Count: > 0 } nodes && nodes.Count >= nodes.Max(node => node.HasQuorum ? node.Half : 1);
 
-    /// <summary>Whether enough of a shard's nodes have reported which slot map they know. A node without a map may have lost its disk, so it counts only when the whole shard has reported.</summary>
+    /// <summary>
+    /// Whether enough of a shard's nodes have reported which slot map they know. A node without a map may have lost its disk, so it counts only when the whole
+    /// shard has reported.
+    /// </summary>
     private bool HasTestified(string shard) =>
         Of(shard) is { Count: > 0 } nodes
             && (nodes.Count(node => node.MapVersion > 0) >= nodes.Max(node => node.Half) || nodes.Count >= nodes.Max(node => node.ShardSize));

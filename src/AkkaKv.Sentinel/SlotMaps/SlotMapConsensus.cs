@@ -425,7 +425,8 @@ public sealed class SlotMapConsensus
             _wanted = null;
         }
 
-        // Accept a chosen map also when it is repeated: a sentinel that has never accepted a map, and first received this one too soon after its start, would otherwise never count as a full voter.
+        // Accept a chosen map also when it is repeated: a sentinel that has never accepted a map, and first received this one too soon after its start, would
+        // otherwise never count as a full voter.
         if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn
             && _voters.Includes(_myId))
         {

@@ -3,7 +3,10 @@ using AkkaKv.Slots;
 namespace AkkaKv.Sentinel;
 
 /// <summary>How a sentinel without a cluster id gets one from the data nodes, or creates it.</summary>
-/// <remarks>Only the voter with the smallest id creates a cluster id, and only while every other voter and enough data nodes report that they have none. So a cluster gets one id however its processes start or are upgraded, and none as long as a voter runs a version without ids. Time is monotonic milliseconds.</remarks>
+/// <remarks>
+/// Only the voter with the smallest id creates a cluster id, and only while every other voter and enough data nodes report that they have none. So a cluster
+/// gets one id however its processes start or are upgraded, and none as long as a voter runs a version without ids. Time is monotonic milliseconds.
+/// </remarks>
 /// <param name="myId">This sentinel's id.</param>
 /// <param name="voters">
 /// The ids of the configured voters, without Redis Sentinels; empty: none are configured, and the sentinels that have announced themselves count instead.
@@ -37,7 +40,10 @@ public sealed class ClusterIdChoice(string myId, IReadOnlyList<string> voters)
         _recordedSince ??= now;
     }
 
-    /// <summary>The cluster id that most data nodes have; null if there is none yet. A single node may have another cluster's disk, so the other nodes get time to report.</summary>
+    /// <summary>
+    /// The cluster id that most data nodes have; null if there is none yet. A single node may have another cluster's disk, so the other nodes get time to
+    /// report.
+    /// </summary>
     public string? Recall(long now) => now - _recordedSince >= SettleMs
         ? _recorded.Values.CountBy(id => id).OrderByDescending(id => id.Value).ThenBy(id => id.Key, StringComparer.Ordinal).First().Key
         : null;

@@ -25,7 +25,9 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     /// <summary>Prints a line for the operator.</summary>
     public void Say(string line) => output.WriteLine(line);
 
-    /// <summary>Whether the command may change the cluster; in a dry run, prints a note and returns false. Call it between showing the plan and the first change.</summary>
+    /// <summary>
+    /// Whether the command may change the cluster; in a dry run, prints a note and returns false. Call it between showing the plan and the first change.
+    /// </summary>
     public bool MayChange()
     {
         if (isDryRun)

@@ -26,7 +26,10 @@ internal sealed class CutoverTriggers : IDisposable
     /// <summary>SIGUSR1, for which .NET has no constant.</summary>
     private static PosixSignal UserSignal1 => (PosixSignal)(OperatingSystem.IsLinux() ? 10 : 30);
 
-    /// <summary>Logs how to request the cutover, and reads standard input for the request. A Unix terminal is not read, because that would stop a copy that runs in the shell's background.</summary>
+    /// <summary>
+    /// Logs how to request the cutover, and reads standard input for the request. A Unix terminal is not read, because that would stop a copy that runs in the
+    /// shell's background.
+    /// </summary>
     public void ReadInput(ILog log)
     {
         log.Info(_signal is null ? "To cut over, type: cutover" : $"To cut over, run: kill -USR1 {Environment.ProcessId}");

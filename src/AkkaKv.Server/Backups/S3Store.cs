@@ -23,7 +23,9 @@ internal sealed class S3Store : IArchiveStore, IDisposable
 
     public string Location => $"{Scheme}{_calls.Bucket}/{_prefix}".TrimEnd('/');
 
-    /// <summary>Opens an S3 store and checks the arguments, without calling the server. Null arguments are taken from the environment, as in other AWS tools.</summary>
+    /// <summary>
+    /// Opens an S3 store and checks the arguments, without calling the server. Null arguments are taken from the environment, as in other AWS tools.
+    /// </summary>
     public static S3Store Open(string url, string? endpoint, AWSCredentials? credentials = null, string? region = null, TimeSpan? timeout = null)
     {
         string[] parts = url.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? url[Scheme.Length..].TrimEnd('/').Split('/') : [""];

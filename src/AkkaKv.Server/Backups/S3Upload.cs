@@ -12,7 +12,9 @@ internal sealed class S3Upload(S3Calls calls, string key) : IUpload
 {
     private const int PartsMax = 10_000;
 
-    /// <summary>Each uploaded part adds the transfer time of this many bytes to the completion timeout, because a server may need minutes to join many parts.</summary>
+    /// <summary>
+    /// Each uploaded part adds the transfer time of this many bytes to the completion timeout, because a server may need minutes to join many parts.
+    /// </summary>
     private const long JoinBytesPerPart = 4096;
 
     private readonly List<PartETag> _parts = [];
@@ -21,7 +23,9 @@ internal sealed class S3Upload(S3Calls calls, string key) : IUpload
 
     public bool IsLost { get; private set; }
 
-    /// <summary>The size of an upload part. The total is not known in advance, so parts grow from 8 to 128 MB: small snapshots need little memory, and 800 GB still fit.</summary>
+    /// <summary>
+    /// The size of an upload part. The total is not known in advance, so parts grow from 8 to 128 MB: small snapshots need little memory, and 800 GB still fit.
+    /// </summary>
     public int SizeOfPart(int index) => (8 << 20) << Math.Min(index / 1_000, 4);
 
     public async Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop)

@@ -30,7 +30,9 @@ internal static class TimeText
             : null;
     }
 
-    /// <summary>Parses a duration into milliseconds; null if it is invalid. Unlike in HOCON only 0 needs no unit, since a retention of "7" must not mean 7 ms.</summary>
+    /// <summary>
+    /// Parses a duration into milliseconds; null if it is invalid. Unlike in HOCON only 0 needs no unit, since a retention of "7" must not mean 7 ms.
+    /// </summary>
     public static long? ParseDuration(string text)
     {
         var unit = text.AsSpan().TrimStart("0123456789.");

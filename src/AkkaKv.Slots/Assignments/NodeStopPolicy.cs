@@ -99,7 +99,10 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, Shard
             && working.Exists(other => string.CompareOrdinal(other.Name, shard.Name) < 0 && view.HasOrAwaitsSlots(other.Name) && !IsEmptied(other.Name, now));
     }
 
-    /// <summary>Lets a node stop although its shard has slots, because the whole cluster seems to be stopping. This is logged, so that an operator who only meant to remove this node learns that it is still needed.</summary>
+    /// <summary>
+    /// Lets a node stop although its shard has slots, because the whole cluster seems to be stopping. This is logged, so that an operator who only meant to
+    /// remove this node learns that it is still needed.
+    /// </summary>
     private LeaveVerdict LetGoWithSlots(ShardNode node, Shard shard)
     {
         effects.Log($"{node} may stop, but {shard.Name} keeps its slots, because no other shard keeps running. Start the node again to serve them");

@@ -76,7 +76,9 @@ public sealed class ShardAssigner
     /// <summary>Records a data node's quorum member state.</summary>
     /// <param name="node">The data node that reported its member state.</param>
     /// <param name="isWhole">Whether the node has every write that it ever confirmed.</param>
-    /// <param name="members">The quorum members as of the node's last contact with a master; empty if it never had contact. Used until the shard's master reports.</param>
+    /// <param name="members">
+    /// The quorum members as of the node's last contact with a master; empty if it never had contact. Used until the shard's master reports.
+    /// </param>
     public void HearMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members) => _roster.HearMemberState(node, isWhole, members);
 
     /// <summary>
@@ -148,7 +150,9 @@ public sealed class ShardAssigner
     /// <param name="waitedMs">How long the node has been asking to stop, in milliseconds.</param>
     /// <param name="view">The sentinel's view of the cluster.</param>
     /// <param name="now">The current time in milliseconds.</param>
-    /// <returns>Whether the node may stop; null if this sentinel does not know enough. The sentinel then sends no answer, and the node treats it as absent.</returns>
+    /// <returns>
+    /// Whether the node may stop; null if this sentinel does not know enough. The sentinel then sends no answer, and the node treats it as absent.
+    /// </returns>
     public LeaveVerdict? MayLeave(ShardNode node, string shardName, long waitedMs, ClusterView view, long now)
     {
         _times.Start(now);
@@ -236,6 +240,9 @@ public sealed class ShardAssigner
         }
     }
 
-    /// <summary>Whether at least half of a shard's nodes are up. Used when the shard has no quorum or its members are unknown; some of its initial nodes may have been assigned elsewhere.</summary>
+    /// <summary>
+    /// Whether at least half of a shard's nodes are up. Used when the shard has no quorum or its members are unknown; some of its initial nodes may have been
+    /// assigned elsewhere.
+    /// </summary>
     private bool IsHalfThere(Shard shard) => 2 * shard.Nodes.Count(node => !node.IsDown) >= _roster.NodesPerShard;
 }

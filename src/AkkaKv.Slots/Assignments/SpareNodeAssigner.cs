@@ -125,7 +125,10 @@ internal sealed class SpareNodeAssigner(
         return FindGivenUp(view) is { } givenUp ? placement with { ShardName = givenUp } : placement;
     }
 
-    /// <summary>Whether spares should wait for nodes of other zones before they form a shard. Nodes that are started together do not arrive at the same moment, and a short wait costs less than a zone repair.</summary>
+    /// <summary>
+    /// Whether spares should wait for nodes of other zones before they form a shard. Nodes that are started together do not arrive at the same moment, and a
+    /// short wait costs less than a zone repair.
+    /// </summary>
     private bool AwaitsOtherZones(IReadOnlyList<ShardNode> founders, long now) =>
         CountZones(founders) < founders.Count && CountZones(roster.Nodes.Keys) > 1
             && founders.Any(node => now - roster.Nodes[node].Since < OtherZonesMs + times.StaggerMs);

@@ -23,7 +23,8 @@ public sealed record ShardWithZones(string Name, IReadOnlyList<NodeWithZone> Mem
         this with { Members = [.. Members.Where(member => member != outgoing).Append(incoming).OfType<NodeWithZone>()] };
 
     /// <inheritdoc/>
-    public bool Equals(ShardWithZones? other) => other is not null && (Name, HasQuorum) == (other.Name, other.HasQuorum) && Members.SequenceEqual(other.Members);
+    public bool Equals(ShardWithZones? other) =>
+        other is not null && (Name, HasQuorum) == (other.Name, other.HasQuorum) && Members.SequenceEqual(other.Members);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, Members.Count);

@@ -90,7 +90,8 @@ internal static class DocumentComparison
         foreach (var (measured, baseline, _) in Pairs)
         {
             var rate = Estimate.Of(rates[(measured, Pipelines[^1])]).Median / 1000;
-            MarkdownTable.Row([measured.Name, baseline.Name, .. Pipelines.Select(pipeline => $"{Ratio(measured, baseline, pipeline)}"), MarkdownTable.Number(rate)]);
+            MarkdownTable.Row(
+                [measured.Name, baseline.Name, .. Pipelines.Select(pipeline => $"{Ratio(measured, baseline, pipeline)}"), MarkdownTable.Number(rate)]);
         }
 
         foreach (var pairs in Pairs.GroupBy(pair => pair.Goal))

@@ -114,7 +114,8 @@ internal sealed class FailoverTrials : IDisposable
             WriteGapTable.WriteLine(kind, "AkkaKv", trials);
             if (kind == FailoverKind.Kill)
             {
-                (_options.IsAsynchronous ? PerformanceGoal.AsynchronousFailover : PerformanceGoal.QuorumFailover).Record(Estimate.Of(trials.Select(trial => trial.GapMs)).Median);
+                (_options.IsAsynchronous ? PerformanceGoal.AsynchronousFailover : PerformanceGoal.QuorumFailover)
+                    .Record(Estimate.Of(trials.Select(trial => trial.GapMs)).Median);
             }
         }
 

@@ -43,7 +43,8 @@ internal sealed partial class HostNetwork : IDisposable
     public static void Use(Action<HostNetwork> work)
     {
         ExceptionDispatchInfo? failure = null;
-        // Use a dedicated thread: it can have its own network namespace, which its child processes inherit. Their parent-death signals are bound to the thread too.
+        // Use a dedicated thread: it can have its own network namespace, which its child processes inherit. Their parent-death signals are bound to the thread
+        // too.
         var thread = new Thread(() =>
         {
             try

@@ -4,7 +4,10 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Benchmarks.Failover;
 
-/// <summary>Failover trials with Redis: one master, two replicas and three sentinels with down-after-milliseconds 1000. There is no router, so the client does what client libraries do: it asks a sentinel for the master whenever a write fails or is not answered within 100 ms.</summary>
+/// <summary>
+/// Failover trials with Redis: one master, two replicas and three sentinels with down-after-milliseconds 1000. There is no router, so the client does what
+/// client libraries do: it asks a sentinel for the master whenever a write fails or is not answered within 100 ms.
+/// </summary>
 internal sealed class RedisTrials : IDisposable
 {
     private const int ReplyLimitMs = 100;

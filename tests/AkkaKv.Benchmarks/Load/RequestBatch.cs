@@ -16,7 +16,9 @@ internal sealed class RequestBatch
     private readonly int[] _offsets;
     private readonly int _keys;
 
-    /// <param name="request">The request as space-separated words. Each # becomes a number of twelve digits. A semicolon separates commands that count as one request.</param>
+    /// <param name="request">
+    /// The request as space-separated words. Each # becomes a number of twelve digits. A semicolon separates commands that count as one request.
+    /// </param>
     /// <param name="pipeline">The number of requests in the batch.</param>
     /// <param name="keys">Exclusive upper bound of the random key numbers. With 0 each request uses its own sequence number, which fills a data set.</param>
     public RequestBatch(string request, int pipeline, int keys)

@@ -100,7 +100,8 @@ internal static class QuorumComparison
     private static QuorumMeasurement Median(List<QuorumMeasurement> all, int row)
     {
         var parts = all.FindAll(part => part.Row == row);
-        return new QuorumMeasurement(row, Estimate.Of(parts.Select(part => part.Rate)).Median, Estimate.Of(parts.Select(part => part.ProcessorMicroseconds)).Median);
+        return new QuorumMeasurement(
+            row, Estimate.Of(parts.Select(part => part.Rate)).Median, Estimate.Of(parts.Select(part => part.ProcessorMicroseconds)).Median);
     }
 
     private static string Show(QuorumMeasurement figures) => $"{figures.Rate:N0} / {MarkdownTable.Number(figures.ProcessorMicroseconds)}";

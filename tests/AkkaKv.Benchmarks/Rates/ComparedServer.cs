@@ -54,7 +54,8 @@ internal sealed class ComparedServer : IDisposable
     private int Keys => Math.Min(_options.Keys, Test.KeysMax);
 
     /// <summary>The keys or elements at the start of a turn. Pops must not run out.</summary>
-    private long Stock => Test.Effect == DataSetSizeEffect.Shrinks ? Math.Max(Keys, 10L * Math.Max(2 * _options.Requests, _options.Pipelines.Append(16).Max())) : Keys;
+    private long Stock =>
+        Test.Effect == DataSetSizeEffect.Shrinks ? Math.Max(Keys, 10L * Math.Max(2 * _options.Requests, _options.Pipelines.Append(16).Max())) : Keys;
 
     /// <summary>Fills the data set and warms the server up. Returns why it cannot take part in this test, or null.</summary>
     public string? Prepare(RateTest test) => InTurn(test, () =>

@@ -3,7 +3,8 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks.Rates;
 
 /// <summary>One round on one server. The processor time is that of all its threads for one request; loads are shares of one processor.</summary>
-internal sealed record RoundMeasurement(double Seconds, double Rate, double ProcessorMicroseconds, double GeneratorLoad, double P50Ms, double P99Ms, double MaxMs)
+internal sealed record RoundMeasurement(
+    double Seconds, double Rate, double ProcessorMicroseconds, double GeneratorLoad, double P50Ms, double P99Ms, double MaxMs)
 {
     public double ServerLoad => ProcessorMicroseconds * Rate / 1e6;
 }
@@ -29,12 +30,16 @@ internal sealed record ThroughputCaseResult(RateTest Test, int Pipeline, ServerM
     /// <summary>AkkaKv's processor time divided by that of the cheapest server in the given role.</summary>
     public Estimate? ProcessorOver(ComparisonRole side) => CostOver(side, sample => sample.ProcessorMicroseconds);
 
-    /// <summary>AkkaKv's cost divided by that of the cheapest server in the given role. The medians choose that server: the best of each round would count noise in its favour.</summary>
+    /// <summary>
+    /// AkkaKv's cost divided by that of the cheapest server in the given role. The medians choose that server: the best of each round would count noise in its
+    /// favour.
+    /// </summary>
     public Estimate? CostOver(ComparisonRole side, Func<RoundMeasurement, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
 
     public IEnumerable<ServerMeasurements> On(ComparisonRole side) => Series.Where(series => series.Server.Side == side);
 
-    private Estimate? Over(ServerMeasurements? other, Func<RoundMeasurement, double> figure) => other is not null && On(ComparisonRole.Ours).SingleOrDefault() is { } ours
+    private Estimate? Over(ServerMeasurements? other, Func<RoundMeasurement, double> figure) =>
+        other is not null && On(ComparisonRole.Ours).SingleOrDefault() is { } ours
         ? Estimate.Of(ours.Rounds.Zip(other.Rounds, (mine, theirs) => figure(mine) / figure(theirs)))
         : null;
 }

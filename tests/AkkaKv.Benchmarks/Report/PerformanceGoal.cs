@@ -1,6 +1,8 @@
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>A performance goal, shown as a row of the report's first table. The mode that measures it records the result in a file that the report names.</summary>
+/// <summary>
+/// A performance goal, shown as a row of the report's first table. The mode that measures it records the result in a file that the report names.
+/// </summary>
 /// <param name="What">The name of the measured figure.</param>
 /// <param name="Limit">The value that still meets the goal.</param>
 /// <param name="IsMinimum">Whether the goal's limit is a minimum, so that higher values are better.</param>
@@ -28,7 +30,8 @@ internal sealed record PerformanceGoal(string What, double Limit, bool IsMinimum
     public static readonly PerformanceGoal BloomRate = new("rate of BF.ADD / SADD", 1, IsMinimum: true);
     public static readonly PerformanceGoal Q8Rate = new("rate of VSIM with Q8 at a recall@10 of 0.95 / Redis", 1.2, IsMinimum: true);
     public static readonly PerformanceGoal Q8Costs = new("build time and resident memory of that set / Redis", 1);
-    public static readonly PerformanceGoal FloatRate = new("rate of VSIM with NOQUANT and of FT.SEARCH with FLOAT32 at that recall / Redis's VSIM", 1.2, IsMinimum: true);
+    public static readonly PerformanceGoal FloatRate = new(
+        "rate of VSIM with NOQUANT and of FT.SEARCH with FLOAT32 at that recall / Redis's VSIM", 1.2, IsMinimum: true);
     public static readonly PerformanceGoal FloatCosts = new("build time and resident memory of that set, and build time of that index / Redis's set", 1);
     public static readonly PerformanceGoal SelectiveQuery = new("time of a selective query with ten times the documents / before", 2);
     public static readonly PerformanceGoal QueryStall = new("longest PING during a long query or an index build, ms", 5);

@@ -23,7 +23,12 @@ internal static class SectionProcess
             "setsid", [ChildProcesses.Self, .. command.Split(' ').Select(word => word == ReportSection.Program ? options.AkkaKvProgram : word)])
         {
             RedirectStandardOutput = true,
-            Environment = { [PerformanceGoal.FileVariable] = goals, ["TMPDIR"] = scratch, ["PATH"] = $"{scratch}:{Environment.GetEnvironmentVariable("PATH")}" },
+            Environment =
+            {
+                [PerformanceGoal.FileVariable] = goals,
+                ["TMPDIR"] = scratch,
+                ["PATH"] = $"{scratch}:{Environment.GetEnvironmentVariable("PATH")}",
+            },
         };
         using var process = Process.Start(start)!;
         var output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);

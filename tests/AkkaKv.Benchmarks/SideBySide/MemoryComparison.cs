@@ -31,7 +31,8 @@ internal static class MemoryComparison
         Func<ServerProcess>[] starts =
         [
             () => ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="),
-            .. ((string[])[PeerServerPrograms.Redis, PeerServerPrograms.Valkey]).Where(PeerServerPrograms.IsAvailable).Select(peer => (Func<ServerProcess>)(() => ServerProcess.StartPeer(peer))),
+            .. ((string[])[PeerServerPrograms.Redis, PeerServerPrograms.Valkey]).Where(PeerServerPrograms.IsAvailable)
+                .Select(peer => (Func<ServerProcess>)(() => ServerProcess.StartPeer(peer))),
         ];
         MarkdownTable.Header(["resident bytes each (`used_memory`)", .. OnEach(starts, PeerServerPrograms.Describe), "resident, ours / best peer"]);
         var ratios = new List<(string, double)>();

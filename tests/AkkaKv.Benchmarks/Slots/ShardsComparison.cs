@@ -27,7 +27,9 @@ internal static class ShardsComparison
     {
         Router,
 
-        /// <summary>Requests go directly to the masters, with the same client for sharded and unsharded servers: one thread, and the same total of keys.</summary>
+        /// <summary>
+        /// Requests go directly to the masters, with the same client for sharded and unsharded servers: one thread, and the same total of keys.
+        /// </summary>
         Masters,
 
         /// <summary>What <c>redis-benchmark --cluster</c> does by itself: a thread and all keys for each master.</summary>

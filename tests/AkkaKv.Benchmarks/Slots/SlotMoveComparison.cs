@@ -103,7 +103,8 @@ internal static class SlotMoveComparison
         connection.Call("CLUSTER NODES").Split('\n')
             .Any(line => line.Contains($":{port}@", StringComparison.Ordinal) && line.Contains(" 0-", StringComparison.Ordinal));
 
-    private static double Median(List<SlotMoveMeasurement> figures, Func<SlotMoveMeasurement, double> select) => figures.Select(select).Order().ElementAt(figures.Count / 2);
+    private static double Median(List<SlotMoveMeasurement> figures, Func<SlotMoveMeasurement, double> select) =>
+        figures.Select(select).Order().ElementAt(figures.Count / 2);
 
     private sealed record SlotMoveMeasurement(double Seconds, double Longest, double P999, double LongestBefore);
 }

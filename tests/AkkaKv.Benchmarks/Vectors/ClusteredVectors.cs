@@ -38,7 +38,9 @@ internal sealed class ClusteredVectors
         return vector;
     }
 
-    /// <summary>Draws random numbers with mean 0 and the given standard deviation. The difference of two uniform numbers is close enough to a normal distribution.</summary>
+    /// <summary>
+    /// Draws random numbers with mean 0 and the given standard deviation. The difference of two uniform numbers is close enough to a normal distribution.
+    /// </summary>
     private float[] Draw(int count, float deviation)
     {
         var numbers = new float[count];

@@ -48,14 +48,16 @@ internal static class VectorComparison
                 .Select(_ => all.ToDictionary(contestant => contestant, contestant => contestant.MeasureRate())).ToList();
             foreach (var contestant in all)
             {
-                MarkdownTable.Row([$"{dimensions} dimensions", .. contestant.Cells, MarkdownTable.Number(Estimate.Of(rates.Select(round => round[contestant])).Median)]);
+                MarkdownTable.Row(
+                    [$"{dimensions} dimensions", .. contestant.Cells, MarkdownTable.Number(Estimate.Of(rates.Select(round => round[contestant])).Median)]);
             }
 
             foreach (var contestant in ours)
             {
                 var (build, resident) = (contestant.BuildSeconds / redis.BuildSeconds, contestant.Resident / redis.Resident);
                 var rate = Estimate.Of(rates.Select(round => round[contestant] / round[redis]));
-                MarkdownTable.Row($"{dimensions} dimensions", $"{contestant.Command} / Redis", $"{build:F2}", $"{resident:F2} ({contestant.Used / redis.Used:F2})",
+                MarkdownTable.Row(
+                    $"{dimensions} dimensions", $"{contestant.Command} / Redis", $"{build:F2}", $"{resident:F2} ({contestant.Used / redis.Used:F2})",
                     "", "", $"{rate}");
                 rateRatios.Add(($"{contestant.Command}, {dimensions}", rate.Median));
                 costRatios.Add(($"time for {contestant.Command}, {dimensions}", build));

@@ -5,7 +5,9 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>A client library in cluster mode that increments counters in all shards. Each reply shows whether an earlier increment was lost or doubled.</summary>
+/// <summary>
+/// A client library in cluster mode that increments counters in all shards. Each reply shows whether an earlier increment was lost or doubled.
+/// </summary>
 public sealed class ClusterCounter : IAsyncDisposable
 {
     private const int KeyCount = 24;

@@ -36,7 +36,9 @@ internal sealed class AppendingClient : IDisposable
         return _running;
     }
 
-    /// <summary>Asserts that the restored cluster has each number at most once and in order, and has all numbers acknowledged before <paramref name="time"/>.</summary>
+    /// <summary>
+    /// Asserts that the restored cluster has each number at most once and in order, and has all numbers acknowledged before <paramref name="time"/>.
+    /// </summary>
     public async Task AssertRestoredAsync(int routerPort, DateTimeOffset time, bool isOrdered)
     {
         var restored = new HashSet<int>();

@@ -89,7 +89,8 @@ public sealed class RedisFinderTests : IDisposable
         Assert.Equal(BackupFailureKind.Denied, (await Assert.ThrowsAsync<BackupException>(() => FindAsync(FinderAt(_port + 2)))).Failure);
 
         ClusterFinder Named(string name) =>
-            new(_loop, new ServerConnectionOptions { Address = new HostPort(Host, _port + 2), Password = "for-data", SentinelPassword = password, MasterName = name });
+            new(_loop,
+                new ServerConnectionOptions { Address = new HostPort(Host, _port + 2), Password = "for-data", SentinelPassword = password, MasterName = name });
     }
 
     [RequiresProgram(Peer.Redis70Server)]

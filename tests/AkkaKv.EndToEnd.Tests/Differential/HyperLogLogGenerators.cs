@@ -31,7 +31,10 @@ internal static class HyperLogLogGenerators
         pool => pool.Chance(30) ? [pool.Word("SETRANGE"), pool.Key(), pool.Number(0, 16), pool.Binary(1)] : [pool.Word("DEL"), pool.Key()],
     ];
 
-    /// <summary>HyperLogLog generators for runs that replay the replication stream. A PFADD that finds damage after some of its elements keeps these and propagates nothing, in Redis as here, so a damaged value gets one element at a time.</summary>
+    /// <summary>
+    /// HyperLogLog generators for runs that replay the replication stream. A PFADD that finds damage after some of its elements keeps these and propagates
+    /// nothing, in Redis as here, so a damaged value gets one element at a time.
+    /// </summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Replayable =
     [
         .. Harmless,

@@ -9,7 +9,10 @@ public sealed class NewerCommandDifferentialTests
     private const int RoundsDefault = 2;
     private const string AllEvents = "AKEmnocSTIV";
 
-    /// <summary>Excluded commands: SCAN removes expired keys in hash table order, encodings are compared elsewhere, and a transaction would queue the markers between events.</summary>
+    /// <summary>
+    /// Excluded commands: SCAN removes expired keys in hash table order, encodings are compared elsewhere, and a transaction would queue the markers between
+    /// events.
+    /// </summary>
     private static readonly string[] Others = ["SCAN", "OBJECT", "MULTI", "EXEC", "DISCARD"];
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
@@ -26,7 +29,9 @@ public sealed class NewerCommandDifferentialTests
         Run(Peer.Redis88, seed, respVersion, AllEvents,
             [.. HashGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All]);
 
-    /// <summary>Keyspace events are not compared with Valkey, because ours follow Redis's. Nor are malformed requests, because Valkey accepts different ones.</summary>
+    /// <summary>
+    /// Keyspace events are not compared with Valkey, because ours follow Redis's. Nor are malformed requests, because Valkey accepts different ones.
+    /// </summary>
     [RequiresProgramTheory(Peer.ValkeyServer)]
     [MemberData(nameof(Seeds))]
     public void Replies_and_streams_of_the_newer_commands_are_those_of_Valkey(int seed, int respVersion) =>

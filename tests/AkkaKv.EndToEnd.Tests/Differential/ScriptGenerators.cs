@@ -12,7 +12,9 @@ internal static class ScriptGenerators
 {
     private const int ArgumentsMax = 50;
 
-    /// <summary>Commands that set an expiry. Their numbers are not varied, because a key that expires during a run does so at different moments on the two servers.</summary>
+    /// <summary>
+    /// Commands that set an expiry. Their numbers are not varied, because a key that expires during a run does so at different moments on the two servers.
+    /// </summary>
     private static readonly string[] WithTimes = ["SET", "SETEX", "PSETEX", "GETEX", "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT"];
 
     private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Commands =

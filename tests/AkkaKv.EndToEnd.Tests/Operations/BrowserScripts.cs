@@ -6,7 +6,8 @@ namespace AkkaKv.EndToEnd.Tests.Operations;
 /// <summary>The scripts in the folder browser, which drive Chromium.</summary>
 internal static class BrowserScripts
 {
-    private static readonly string? Chromium = InstalledPrograms.Find("chromium") ?? InstalledPrograms.Find("chromium-browser") ?? InstalledPrograms.Find("google-chrome");
+    private static readonly string? Chromium = InstalledPrograms.Find("chromium") ?? InstalledPrograms.Find("chromium-browser") ?? InstalledPrograms.Find(
+        "google-chrome");
     private static readonly string Folder = Path.Combine(NodeScripts.ScriptFolder ?? "", "..", "browser");
 
     /// <summary>The reason to skip the browser tests; null if they can run.</summary>

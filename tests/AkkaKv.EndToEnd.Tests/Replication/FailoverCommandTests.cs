@@ -131,7 +131,9 @@ public sealed class FailoverCommandTests
         }
     }
 
-    /// <summary>Runs FAILOVER while a client keeps writing. Afterwards the old master must have the new master's data, by a partial resynchronisation.</summary>
+    /// <summary>
+    /// Runs FAILOVER while a client keeps writing. Afterwards the old master must have the new master's data, by a partial resynchronisation.
+    /// </summary>
     private static async Task ExchangeAsync(IServer master, IServer replica)
     {
         using var client = await RespConnection.OpenAsync(master.Port);

@@ -78,7 +78,10 @@ internal static class ServerContent
         return pairs.Select((pair, index) => $"{Show(pair[0])} {Show(pair[1])} until {(expiries.IsError ? -1 : expiries[index].Integer)}");
     }
 
-    /// <summary>Describes a stream without delivery counts, idle consumers and entries-read: the real servers do not propagate every change of those to their own replicas either.</summary>
+    /// <summary>
+    /// Describes a stream without delivery counts, idle consumers and entries-read: the real servers do not propagate every change of those to their own
+    /// replicas either.
+    /// </summary>
     private static IEnumerable<string> Stream(RawConnection connection, string key)
     {
         yield return $"last id {Field(connection.Ask("XINFO", "STREAM", key), "last-generated-id")}";

@@ -127,7 +127,10 @@ internal sealed class SentinelGroup : IAsyncDisposable
         return agreed;
     }
 
-    /// <summary>Waits until all sentinels name the same new master and the other servers follow it; returns its port. On a busy machine the first new master may itself have been considered down and replaced.</summary>
+    /// <summary>
+    /// Waits until all sentinels name the same new master and the other servers follow it; returns its port. On a busy machine the first new master may itself
+    /// have been considered down and replaced.
+    /// </summary>
     public Task<int> SettledAsync(IReadOnlyCollection<int> servers, int old) => SettledAsync(Ports, servers, old);
 
     /// <summary>Waits until the given sentinels name the same new master and the other servers follow it; returns its port.</summary>

@@ -19,7 +19,8 @@ public static class QueueElementsChecker
     {
         var violations = new List<Violation>();
         Operation[] operations = [.. history];
-        Operation[] takings = [.. operations.Where(operation => operation is { Kind: OperationKind.Take, Outcome: OperationOutcome.Acknowledged, Value: not null })];
+        Operation[] takings =
+            [.. operations.Where(operation => operation is { Kind: OperationKind.Take, Outcome: OperationOutcome.Acknowledged, Value: not null })];
         var added = operations.Where(operation => operation.Kind == OperationKind.Add && operation.Outcome != OperationOutcome.Refused)
             .Select(add => add.Value!).ToHashSet();
         var taken = new HashSet<string>();

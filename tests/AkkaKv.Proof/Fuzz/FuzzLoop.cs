@@ -15,7 +15,9 @@ internal static class FuzzLoop
 
     private const int ShrinkTriesMax = 2_000;
 
-    /// <summary>Fuzzes a target until there is a finding or <paramref name="isOver"/> returns true. Returns the number of inputs run, and any finding.</summary>
+    /// <summary>
+    /// Fuzzes a target until there is a finding or <paramref name="isOver"/> returns true. Returns the number of inputs run, and any finding.
+    /// </summary>
     /// <param name="target">The fuzz target that gets the inputs.</param>
     /// <param name="inputs">The source of fuzz inputs.</param>
     /// <param name="isOver">Called before each input with the number of inputs run so far; true ends the fuzzing.</param>

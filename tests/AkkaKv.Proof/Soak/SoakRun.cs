@@ -49,7 +49,8 @@ internal static class SoakRun
         var resources = new ResourceWatch(topology, clock);
         using var standstills = new MachineStallWatch(clock);
         var random = new Random(options.Seed);
-        var faults = new FaultRunner(topology, new RandomFaultPicker(topology, random, options.Faults, !options.IsAsynchronous), watch, timeline, clock, random);
+        var faults = new FaultRunner(
+            topology, new RandomFaultPicker(topology, random, options.Faults, !options.IsAsynchronous), watch, timeline, clock, random);
         WorkloadClient[] clients = [.. new WorkloadPlan(topology, options.Replicas).Clients(history, options.PaceMs, options.Seed)];
         using var endOfLoad = new CancellationTokenSource();
         using var end = new CancellationTokenSource();

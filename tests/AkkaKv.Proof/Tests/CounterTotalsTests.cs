@@ -10,7 +10,8 @@ public sealed class CounterTotalsTests
     [InlineData(2)]
     [InlineData(3)]
     public void A_total_between_the_certain_and_the_possible_increments_passes(long final) => Assert.Empty(CounterTotalsChecker.Violations(
-        Key, [Increment("1", 0, 1), Increment("2", 2, 3), Increment(null, 4, 5, OperationOutcome.Unknown), Increment(null, 6, 7, OperationOutcome.Refused)], final, []));
+        Key, [Increment("1", 0, 1), Increment("2", 2, 3), Increment(null, 4, 5, OperationOutcome.Unknown), Increment(null, 6, 7, OperationOutcome.Refused)],
+        final, []));
 
     [Fact]
     public void An_acknowledged_increment_that_is_missing_is_found() =>

@@ -7,12 +7,14 @@ internal static class OperationBuilders
 {
     public const string Key = "k";
 
-    public static Operation Add(string value, long from, long to, OperationOutcome outcome = OperationOutcome.Acknowledged) => New(OperationKind.Add, value, from, to, outcome);
+    public static Operation Add(string value, long from, long to, OperationOutcome outcome = OperationOutcome.Acknowledged) =>
+        New(OperationKind.Add, value, from, to, outcome);
 
     public static Operation Write(string value, long from, long to, OperationOutcome outcome = OperationOutcome.Acknowledged) =>
         New(OperationKind.Write, value, from, to, outcome);
 
-    public static Operation Delete(long from, long to, OperationOutcome outcome = OperationOutcome.Acknowledged) => New(OperationKind.Delete, null, from, to, outcome);
+    public static Operation Delete(long from, long to, OperationOutcome outcome = OperationOutcome.Acknowledged) =>
+        New(OperationKind.Delete, null, from, to, outcome);
 
     public static Operation Read(string? value, long from, long to, int connection = 1) =>
         New(OperationKind.Read, value, from, to, OperationOutcome.Acknowledged) with { Connection = connection };
@@ -25,5 +27,6 @@ internal static class OperationBuilders
 
     public static FailoverWindow Replaced(long from, long to) => new(from, to, "a test");
 
-    private static Operation New(OperationKind kind, string? value, long from, long to, OperationOutcome outcome) => new(1, Key, kind, value, from, to, outcome);
+    private static Operation New(OperationKind kind, string? value, long from, long to, OperationOutcome outcome) =>
+        new(1, Key, kind, value, from, to, outcome);
 }

@@ -17,7 +17,8 @@ public sealed class QueueElementsTests
     [Fact]
     public void An_acknowledged_element_that_is_gone_is_found() =>
         Assert.Contains(
-            "are gone", Assert.Single(QueueElementsChecker.Violations(Key, [Add("a", 0, 1), Add("b", 2, 3), Take(null, 4, 5, OperationOutcome.Unknown)], [], [])).What);
+            "are gone",
+            Assert.Single(QueueElementsChecker.Violations(Key, [Add("a", 0, 1), Add("b", 2, 3), Take(null, 4, 5, OperationOutcome.Unknown)], [], [])).What);
 
     [Fact]
     public void An_element_that_two_clients_got_is_found() =>

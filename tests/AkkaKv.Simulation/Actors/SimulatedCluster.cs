@@ -65,7 +65,9 @@ internal sealed class SimulatedCluster
         }
     }
 
-    /// <summary>Removes and returns one side of a network partition: the first member in the list, and all members that it reaches directly or through others.</summary>
+    /// <summary>
+    /// Removes and returns one side of a network partition: the first member in the list, and all members that it reaches directly or through others.
+    /// </summary>
     private List<SimulatedMember> TakeSide(List<SimulatedMember> running)
     {
         List<SimulatedMember> side = [running[0]];

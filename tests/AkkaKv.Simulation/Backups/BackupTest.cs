@@ -6,7 +6,9 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>A scripted test with backup tools. A tool's job runs inside the simulation, so it may assert, but must not call a method that lets time pass.</summary>
+/// <summary>
+/// A scripted test with backup tools. A tool's job runs inside the simulation, so it may assert, but must not call a method that lets time pass.
+/// </summary>
 public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output)
 {
     private protected static readonly ClusterOptions SingleServer = new()

@@ -14,7 +14,9 @@ internal sealed class AcceptedLossChecker(ClusterWorld world)
 
     private readonly List<(Host Node, List<string> Keys)> _expected = [];
 
-    /// <summary>Records the write-once keys of the most up-to-date node of each waiting shard, unless eviction could remove them. Call it before the loss is accepted.</summary>
+    /// <summary>
+    /// Records the write-once keys of the most up-to-date node of each waiting shard, unless eviction could remove them. Call it before the loss is accepted.
+    /// </summary>
     public void Prepare()
     {
         if (world.Options.MaxMemoryBytes > 0)
@@ -61,7 +63,10 @@ internal sealed class AcceptedLossChecker(ClusterWorld world)
         }
     }
 
-    /// <summary>Finds the shard's most up-to-date node. Null if the shard may come back without a loss, if one of its nodes is silent, or if none knows how old its data are.</summary>
+    /// <summary>
+    /// Finds the shard's most up-to-date node. Null if the shard may come back without a loss, if one of its nodes is silent, or if none knows how old its data
+    /// are.
+    /// </summary>
     private Host? FindBest(List<Host> shard)
     {
         var infos = shard.Select(node => (Node: node, Info: world.Monitoring.InfoOf(node))).ToList();

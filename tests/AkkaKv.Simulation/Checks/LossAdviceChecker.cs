@@ -24,7 +24,9 @@ internal sealed partial class LossAdviceChecker
         world.Monitoring.Heard += (host, info) => CheckCount(host, info["quorum_problem"]);
     }
 
-    /// <summary>Checks the advice about accepting a data loss. Call it after each round of faults, when the cluster has had time to recover by itself.</summary>
+    /// <summary>
+    /// Checks the advice about accepting a data loss. Call it after each round of faults, when the cluster has had time to recover by itself.
+    /// </summary>
     public void Check()
     {
         if (!_isNamed && _world.DataHosts.FirstOrDefault(WaitsForOperator) is { } node)

@@ -7,7 +7,9 @@ namespace AkkaKv.Simulation.Checks;
 /// <summary>Checks that further published messages to a node are dropped once 64 MB are in flight to it.</summary>
 internal sealed class PublishBacklogChecker(ClusterWorld world)
 {
-    /// <summary>The most bytes allowed in flight to a node: the manual's bound plus the longest relayed message. That also leaves room for the nodes' other messages.</summary>
+    /// <summary>
+    /// The most bytes allowed in flight to a node: the manual's bound plus the longest relayed message. That also leaves room for the nodes' other messages.
+    /// </summary>
     private const long BytesMax = (64 + 7) << 20;
 
     /// <summary>

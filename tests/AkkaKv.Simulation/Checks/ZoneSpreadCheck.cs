@@ -15,7 +15,9 @@ internal sealed class ZoneSpreadCheck(ClusterWorld world)
 
     private bool Applies => world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 };
 
-    /// <summary>Swaps the data nodes' zones, and may start a spare. Runs until the sentinels have begun to spread the shards again, if that is needed.</summary>
+    /// <summary>
+    /// Swaps the data nodes' zones, and may start a spare. Runs until the sentinels have begun to spread the shards again, if that is needed.
+    /// </summary>
     public void Disturb()
     {
         if (!Applies)
@@ -70,7 +72,10 @@ internal sealed class ZoneSpreadCheck(ClusterWorld world)
         return world.RunUntil(IsDone, RepairMaxMs) ? true : throw new InvariantViolation("zones", flaw);
     }
 
-    /// <summary>Describes a shard that could span more zones, or returns null. Shards have three members here, so each further zone is an improvement. Nothing is repaired while a member is gone.</summary>
+    /// <summary>
+    /// Describes a shard that could span more zones, or returns null. Shards have three members here, so each further zone is an improvement. Nothing is
+    /// repaired while a member is gone.
+    /// </summary>
     private string? FindFlaw()
     {
         var masters = world.Monitoring.Masters.ToList();

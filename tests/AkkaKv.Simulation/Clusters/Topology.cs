@@ -65,7 +65,10 @@ internal sealed class Topology
 
     private IEnumerable<HostPlan> Sentinels => _hosts.Where(host => host.Roles.HasFlag(RoleSet.Sentinel));
 
-    /// <summary>Writes a new quorum list into the configuration files of its members. A node that leaves the quorum keeps the former list, because a node must be in its own.</summary>
+    /// <summary>
+    /// Writes a new quorum list into the configuration files of its members. A node that leaves the quorum keeps the former list, because a node must be in its
+    /// own.
+    /// </summary>
     public void ChangeQuorum(IReadOnlyList<HostPlan> nodes) => (_formerQuorumNodes, QuorumNodes) = (QuorumNodes, nodes);
 
     /// <summary>The initial zone of a host. Routers run next to the clients and have no zone.</summary>

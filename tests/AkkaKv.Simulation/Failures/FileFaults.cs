@@ -35,7 +35,10 @@ internal static class FileFaults
         return before[(before.LastIndexOf((byte)'\n') + 1)..] is [] or [(byte)'#', ..] ? null : path;
     });
 
-    /// <summary>Zeroes the end of a data file. After a reboot such zeros would look like an interrupted write, so the node must have served since the last reboot, and the zeros do not outlast the next.</summary>
+    /// <summary>
+    /// Zeroes the end of a data file. After a reboot such zeros would look like an interrupted write, so the node must have served since the last reboot, and
+    /// the zeros do not outlast the next.
+    /// </summary>
     private static bool ZeroEnd(FaultContext scene, Host host) => IsSound(scene, host) && Damage(scene, host, () =>
     {
         var path = host.Disk.ZeroEnd(path => IsDataFile(path) && path.EndsWith(".incr.aof", StringComparison.Ordinal), scene.Random.Pick(16, 512, 4_096));

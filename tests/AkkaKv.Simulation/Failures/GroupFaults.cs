@@ -51,7 +51,10 @@ internal static class GroupFaults
         return true;
     }
 
-    /// <summary>Redeploys the cluster. The processes end one after the other, so the data nodes differ in what they have. The sentinels had no volumes, and return with empty disks.</summary>
+    /// <summary>
+    /// Redeploys the cluster. The processes end one after the other, so the data nodes differ in what they have. The sentinels had no volumes, and return with
+    /// empty disks.
+    /// </summary>
     private static bool Redeploy(FaultContext scene)
     {
         var (world, random) = (scene.World, scene.Random);

@@ -44,7 +44,9 @@ internal static class NetworkFaults
         return true;
     }
 
-    /// <summary>Cuts the network between two groups of hosts: mostly both directions and all ports; sometimes one direction, one port, or by a firewall that rejects.</summary>
+    /// <summary>
+    /// Cuts the network between two groups of hosts: mostly both directions and all ports; sometimes one direction, one port, or by a firewall that rejects.
+    /// </summary>
     private static bool Cut(FaultContext scene, List<string> one, List<string> other)
     {
         var random = scene.Random;

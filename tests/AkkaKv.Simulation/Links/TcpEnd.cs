@@ -158,7 +158,9 @@ internal sealed class TcpEnd
     /// <summary>Delays everything that this end of the TCP connection sends, for a while.</summary>
     public void Stall(long durationUs) => _stalledUntilUs = _fabric.Queue.NowUs + durationUs;
 
-    /// <summary>Schedules a TCP keepalive probe. A machine that is back answers the first probe with a reset. Otherwise the kernel gives up after another period.</summary>
+    /// <summary>
+    /// Schedules a TCP keepalive probe. A machine that is back answers the first probe with a reset. Otherwise the kernel gives up after another period.
+    /// </summary>
     private void PlanProbe()
     {
         if (_keepaliveUs > 0 && Peer._hasVanished && !IsClosed)

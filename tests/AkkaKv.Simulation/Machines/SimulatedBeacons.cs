@@ -18,5 +18,7 @@ internal sealed class SimulatedBeacons : IProcessLivenessBeacons
     public string Own { get; }
 
     public ProcessLiveness Probe(string name) =>
-        _all.Exists(other => other.Own == name && other._hardware.Kernel == _hardware.Kernel && !other._life.IsOver) ? ProcessLiveness.Present : ProcessLiveness.Absent;
+        _all.Exists(other => other.Own == name && other._hardware.Kernel == _hardware.Kernel && !other._life.IsOver)
+            ? ProcessLiveness.Present
+            : ProcessLiveness.Absent;
 }

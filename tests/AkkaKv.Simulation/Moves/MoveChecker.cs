@@ -6,7 +6,9 @@ namespace AkkaKv.Simulation.Moves;
 /// <summary>Checks the manual's promises about a slot move: it ends, an impossible one fails at once, and it is interrupted only for a reason.</summary>
 internal sealed class MoveChecker
 {
-    /// <summary>The longest that a slot move may take to end: the manual's 30 s without progress, and as long again for an attempt that begins just before that.</summary>
+    /// <summary>
+    /// The longest that a slot move may take to end: the manual's 30 s without progress, and as long again for an attempt that begins just before that.
+    /// </summary>
     private const long EndMaxMs = 70_000;
 
     private static readonly string[] LastingErrors = ["says: OOM", "says: NOPERM", "says: MISCONF"];

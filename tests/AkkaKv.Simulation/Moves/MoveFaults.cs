@@ -54,7 +54,9 @@ internal static class MoveFaults
         }
     }
 
-    /// <summary>Until all faults are repaired, runs a fault with some probability whenever a slot move enters a state. The action gets the move and its target.</summary>
+    /// <summary>
+    /// Until all faults are repaired, runs a fault with some probability whenever a slot move enters a state. The action gets the move and its target.
+    /// </summary>
     public static bool DuringMoves(FaultContext scene, Func<string, double> chanceOf, Action<FaultContext, WatchedMove, Host> strike)
     {
         scene.World.Moves.Entered += OnEntered;
@@ -79,7 +81,9 @@ internal static class MoveFaults
         _ => 0,
     };
 
-    /// <summary>The probability of a failover when a slot move enters a state. It matters most during the decision, which is rarely long enough to be observed.</summary>
+    /// <summary>
+    /// The probability of a failover when a slot move enters a state. It matters most during the decision, which is rarely long enough to be observed.
+    /// </summary>
     private static double FailoverChance(string state) => state switch
     {
         WatchedMove.Deciding => 0.8,

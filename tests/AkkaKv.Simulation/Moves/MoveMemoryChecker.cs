@@ -12,7 +12,10 @@ namespace AkkaKv.Simulation.Moves;
 /// </summary>
 internal sealed class MoveMemoryChecker(ClusterWorld world)
 {
-    /// <summary>The tolerance on a slot move's buffered bytes, which include a piece of the copy, with values of up to 10 MB, and the writes since the source last checked.</summary>
+    /// <summary>
+    /// The tolerance on a slot move's buffered bytes, which include a piece of the copy, with values of up to 10 MB, and the writes since the source last
+    /// checked.
+    /// </summary>
     private const long ToleranceBytes = 40 << 20;
 
     /// <summary>The connections on which a peer has reported that it is full and evicts nothing.</summary>

@@ -11,7 +11,9 @@ internal static class MoveObstacles
 {
     private const long RetryMs = 200;
 
-    /// <summary>The timeout of the operator's commands. It exceeds any process pause, so that a change and its reversal stay on one connection, in order.</summary>
+    /// <summary>
+    /// The timeout of the operator's commands. It exceeds any process pause, so that a change and its reversal stay on one connection, in order.
+    /// </summary>
     private const long TimeoutMs = 60_000;
 
     public static readonly Fault[] All =

@@ -22,7 +22,10 @@ internal sealed class BackupRestore
     /// <summary>The bytes of the backed-up RDB file.</summary>
     public byte[] File => _backup;
 
-    /// <summary>Whether the restore steps apply to a cluster. They do not if the sentinels assign the shards, since SIGTERM would move the slots away. The sentinels must keep running, too.</summary>
+    /// <summary>
+    /// Whether the restore steps apply to a cluster. They do not if the sentinels assign the shards, since SIGTERM would move the slots away. The sentinels
+    /// must keep running, too.
+    /// </summary>
     public static bool Fits(ClusterOptions options) => options is { HasQuorum: true, SentinelsShareHosts: false, Layout: not Layout.FoundShards };
 
     /// <summary>Has a master save, and copies its file. Null if it could not.</summary>

@@ -76,7 +76,10 @@ internal sealed class ForeignDirectoryFault
         _node.Kill();
     }
 
-    /// <summary>Corrects the cluster id in a starting node's directory, even after the fault has ended, because the disk may still be rolled back to a copy with the other id.</summary>
+    /// <summary>
+    /// Corrects the cluster id in a starting node's directory, even after the fault has ended, because the disk may still be rolled back to a copy with the
+    /// other id.
+    /// </summary>
     private void OnStarting(Host host)
     {
         var (from, to) = _isOver ? (_foreignId, _ownId) : (_ownId, _foreignId);

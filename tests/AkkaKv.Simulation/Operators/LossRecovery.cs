@@ -48,7 +48,9 @@ internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker conver
         return missing;
     }
 
-    /// <summary>Empties a data node's directory. A sentinel in the same process keeps its file: a majority that forgets its votes elects twice in an epoch.</summary>
+    /// <summary>
+    /// Empties a data node's directory. A sentinel in the same process keeps its file: a majority that forgets its votes elects twice in an epoch.
+    /// </summary>
     private void Empty(Host node)
     {
         node.Kill();

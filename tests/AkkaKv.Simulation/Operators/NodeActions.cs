@@ -44,7 +44,9 @@ internal static class NodeActions
         return true;
     }
 
-    /// <summary>Replaces a quorum member by the manual's steps: start the new node with the new list, tell the master, and write the list into the other members' files.</summary>
+    /// <summary>
+    /// Replaces a quorum member by the manual's steps: start the new node with the new list, tell the master, and write the list into the other members' files.
+    /// </summary>
     private static bool ReplaceMember(FaultContext scene, Host host)
     {
         var world = scene.World;

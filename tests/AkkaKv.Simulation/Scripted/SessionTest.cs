@@ -20,7 +20,10 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
     private const int FailuresShownMax = 6;
     private const int TraceLinesShown = 40;
 
-    /// <summary>The options of the single reference node. Its network takes the same time for every packet, so that requests of different connections arrive in the order in which they were sent.</summary>
+    /// <summary>
+    /// The options of the single reference node. Its network takes the same time for every packet, so that requests of different connections arrive in the
+    /// order in which they were sent.
+    /// </summary>
     private static readonly ClusterOptions SingleNode = new()
     {
         NodesPerShard = 1,

@@ -104,7 +104,9 @@ internal sealed record WorkloadOptions
         .. TimeoutMaxMs >= 8000 ? (string[])["patient-clients"] : [],
     ];
 
-    /// <summary>Draws a random workload. It leaves most kinds of client out, so that the others get enough requests to reach rare states (swarm testing).</summary>
+    /// <summary>
+    /// Draws a random workload. It leaves most kinds of client out, so that the others get enough requests to reach rare states (swarm testing).
+    /// </summary>
     public static WorkloadOptions Draw(SimulationRandom random)
     {
         var share = random.Pick(0.15, 0.3, 0.6);

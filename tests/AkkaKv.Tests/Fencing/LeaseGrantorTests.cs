@@ -281,5 +281,6 @@ public class LeaseGrantorTests
 
     private static List<LeaseGrant> Grants(MonitorProbe probe) => [.. probe.Effects.OfType<GrantLease>().Select(effect => effect.Grant)];
 
-    private static List<VoteReply> Votes(MonitorProbe probe) => [.. probe.Effects.OfType<SendToPeerSentinel>().Select(tell => tell.Message).OfType<VoteReply>()];
+    private static List<VoteReply> Votes(MonitorProbe probe) =>
+        [.. probe.Effects.OfType<SendToPeerSentinel>().Select(tell => tell.Message).OfType<VoteReply>()];
 }

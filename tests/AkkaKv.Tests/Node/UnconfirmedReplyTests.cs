@@ -146,7 +146,8 @@ public sealed class UnconfirmedReplyTests : IDisposable
     {
         var socket = new MemorySocket();
         var connection = new ClientConnection(socket, new ClientContext(
-            _keyspace, new FakeKeyspaceMailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers(), new RequestRound(_machine.Machine.Network, _keyspace)));
+            _keyspace, new FakeKeyspaceMailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers(),
+            new RequestRound(_machine.Machine.Network, _keyspace)));
         InTurn(() => connection.Begin(_turn));
         socket.Arrive(requests);
         RunPosted();

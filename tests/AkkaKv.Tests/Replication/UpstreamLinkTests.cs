@@ -295,7 +295,8 @@ public sealed class UpstreamLinkTests
     {
         var link = ConnectedLink();
         Assert.Equal(
-            ["disconnect", "say Reconnecting to the master, because the settings have changed", "ask position"], Step(link, UpstreamInput.ReconnectNow.Instance));
+            ["disconnect", "say Reconnecting to the master, because the settings have changed", "ask position"],
+            Step(link, UpstreamInput.ReconnectNow.Instance));
         Assert.Equal("connect", Step(link, new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0))[^1]);
     }
 

@@ -11,7 +11,8 @@ public sealed class RoutingRuleTests
 
     [Fact]
     public void A_command_is_routed_by_keys_exactly_if_it_has_keys() =>
-        Assert.Empty(NamesWhere(row => row.Routing!.To != RoutingTarget.Router && (row.Keys.Count > 0) != (row.Routing.To is RoutingTarget.Keys or RoutingTarget.SplitKeys)));
+        Assert.Empty(NamesWhere(
+            row => row.Routing!.To != RoutingTarget.Router && (row.Keys.Count > 0) != (row.Routing.To is RoutingTarget.Keys or RoutingTarget.SplitKeys)));
 
     [Fact]
     public void No_command_about_data_goes_to_an_arbitrary_shard() =>
@@ -19,7 +20,8 @@ public sealed class RoutingRuleTests
 
     [Fact]
     public void A_write_for_all_shards_says_that_it_changes_them() =>
-        Assert.Empty(NamesWhere(row => row.Has(CommandFlags.Write) && row.Routing is { To: RoutingTarget.AllShards or RoutingTarget.LiveShards, Changes: false }));
+        Assert.Empty(
+            NamesWhere(row => row.Has(CommandFlags.Write) && row.Routing is { To: RoutingTarget.AllShards or RoutingTarget.LiveShards, Changes: false }));
 
     [Fact]
     public void Refusals_have_a_reason_and_the_routers_own_commands_an_action() =>

@@ -238,7 +238,8 @@ public sealed class SlotMapConsensusTests
             {
                 foreach (int port in ports)
                 {
-                    sentinel.Witnesses!.Hear(new ShardNode("host", port), new ClusterHistoryEvidence(shard, ShardSize: 3, HasQuorum: true, map?.Version ?? 0), _now);
+                    sentinel.Witnesses!.Hear(
+                        new ShardNode("host", port), new ClusterHistoryEvidence(shard, ShardSize: 3, HasQuorum: true, map?.Version ?? 0), _now);
                 }
 
                 if (map is not null)

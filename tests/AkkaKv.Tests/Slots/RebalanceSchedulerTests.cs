@@ -101,7 +101,9 @@ public sealed class RebalanceSchedulerTests
         Assert.Equal("s7", share?.From);
     }
 
-    /// <summary>Creates a scheduler with a hundred shards that have all reported once. The returned list gets the time of each later comparison of their loads.</summary>
+    /// <summary>
+    /// Creates a scheduler with a hundred shards that have all reported once. The returned list gets the time of each later comparison of their loads.
+    /// </summary>
     private static (RebalanceScheduler Sharing, ClusterView View, List<long> Plans) HundredShards()
     {
         string[] names = [.. Enumerable.Range(0, 100).Select(index => $"s{index}")];

@@ -26,7 +26,8 @@ public sealed class SlotBalanceTests
     [Fact]
     public void A_new_shard_gets_its_share()
     {
-        RebalanceMove share = RebalancePlanner.Plan(SlotMap.Even(["a", "b"]), [new("a", 0, 0), new("b", 0, 0), new("new", 0, 0)], new HashSet<string> { "new" })!;
+        RebalanceMove share = RebalancePlanner.Plan(
+            SlotMap.Even(["a", "b"]), [new("a", 0, 0), new("b", 0, 0), new("new", 0, 0)], new HashSet<string> { "new" })!;
         Assert.Equal("new", share.To);
         Assert.Equal(1 / 3.0, share.Fraction, 3);
     }

@@ -97,7 +97,8 @@ public sealed class ZonePlannerTests
     private static IEnumerable<ZoneLayout> Neighbours(ZoneLayout layout) =>
         from shard in layout.Shards
         from replica in shard.Replicas
-        from other in layout.Free.Concat(layout.Shards.Where(one => one != shard).SelectMany(one => one.Replicas.Select(node => new NonMemberNode(node, one.Name))))
+        from other in layout.Free.Concat(
+            layout.Shards.Where(one => one != shard).SelectMany(one => one.Replicas.Select(node => new NonMemberNode(node, one.Name))))
         select layout.After(new ZoneRepairStep(shard.Name, other.Node, replica)).After(new ZoneRepairStep(other.ShardName, replica, other.Node));
 
     private static ZoneLayout Arrange(int[] zones, int shards, int size, bool hasQuorum)

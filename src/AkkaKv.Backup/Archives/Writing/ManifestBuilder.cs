@@ -53,7 +53,8 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
             Points = await pages.BuildAsync(backup.Index, ManifestListTypes.Points, manifest.Points.Pages, [.. points]),
             Periods = await pages.BuildAsync(backup.Index, ManifestListTypes.Periods, manifest.Periods.Pages, [.. periods]),
             Chains = [.. byEnd[false]],
-            EndedChains = await pages.BuildAsync(backup.Index, ManifestListTypes.Chains, manifest.EndedChains.Pages, [.. manifest.EndedChains.Items, .. byEnd[true]]),
+            EndedChains = await pages.BuildAsync(
+                backup.Index, ManifestListTypes.Chains, manifest.EndedChains.Pages, [.. manifest.EndedChains.Items, .. byEnd[true]]),
         };
     }
 

@@ -14,7 +14,9 @@ internal sealed class ClientEviction(CommandEngine engine)
     // The clients' memory when it last exceeded the limit with no client left to evict; 0 if it was within the limit.
     private long _unevictableBytes;
 
-    /// <summary>Enforces maxmemory-clients; call between requests. Costs one addition while clients are below the limit, or have not grown since eviction last failed.</summary>
+    /// <summary>
+    /// Enforces maxmemory-clients; call between requests. Costs one addition while clients are below the limit, or have not grown since eviction last failed.
+    /// </summary>
     public void Enforce()
     {
         long limit = engine.Settings.MaxMemoryClients.BytesWith(engine.Settings.MaxMemory);

@@ -36,7 +36,9 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         };
     }
 
-    /// <summary>Finds the best key to evict in the pool. Candidates are copies of key names, so keys that were removed or used since sampling are skipped.</summary>
+    /// <summary>
+    /// Finds the best key to evict in the pool. Candidates are copies of key names, so keys that were removed or used since sampling are skipped.
+    /// </summary>
     private EvictionCandidate? FindBest(long nowMs)
     {
         while (Sample(nowMs))

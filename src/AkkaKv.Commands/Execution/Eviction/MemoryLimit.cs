@@ -173,7 +173,10 @@ internal sealed class MemoryLimit
         return freed;
     }
 
-    /// <summary>How long one eviction run may take, from maxmemory-eviction-tenacity. As in Redis: linear up to half a millisecond at 10, then 15 % more per step, and unlimited at 100.</summary>
+    /// <summary>
+    /// How long one eviction run may take, from maxmemory-eviction-tenacity. As in Redis: linear up to half a millisecond at 10, then 15 % more per step, and
+    /// unlimited at 100.
+    /// </summary>
     private long TimeLimit()
     {
         int tenacity = _engine.Settings.MaxMemoryEvictionTenacity;

@@ -8,7 +8,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>CLUSTERSCAN. The cursor was routed like a key, so this node serves the cursor's slot. <see cref="ClusterCursor"/> explains why no key is missed.</summary>
+/// <summary>
+/// CLUSTERSCAN. The cursor was routed like a key, so this node serves the cursor's slot. <see cref="ClusterCursor"/> explains why no key is missed.
+/// </summary>
 internal static class ClusterScanCommand
 {
     private const long DefaultCount = 10;

@@ -7,8 +7,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.Cluster;
 
 /// <summary>
-/// CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys that this shard serves; <see cref="ForeignSlotKeys"/> handles all others. From a master's stream
-/// or a file, the command removes all named slots, even on a node without shards.
+/// CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys that this shard serves; <see cref="ForeignSlotKeys"/> handles all others. From a master's
+/// stream or a file, the command removes all named slots, even on a node without shards.
 /// </summary>
 internal static class SlotFlushCommands
 {

@@ -55,7 +55,10 @@ internal static class ClientDescription
         _ => running.TotalLength,
     };
 
-    /// <summary>A connection's last command. For a router's client it is usually the one that the router reported, because most of that client's requests use other connections.</summary>
+    /// <summary>
+    /// A connection's last command. For a router's client it is usually the one that the router reported, because most of that client's requests use other
+    /// connections.
+    /// </summary>
     private static CommandRow? LastCommand(ClientSession session, in Arguments running) =>
         session is { Router: not null, Blocked: null } && running.Count == 0 && (session.ReportedCommand is not null || session.LastCommand?.Name == "routed")
             ? session.ReportedCommand

@@ -49,7 +49,8 @@ internal static class RoutedClientCommand
             return;
         }
 
-        // Mark the session as routed before changing its id, which fails if the client's broken connection still holds the id. The router then continues without the id, but relies on the other effects.
+        // Mark the session as routed before changing its id, which fails if the client's broken connection still holds the id. The router then continues
+        // without the id, but relies on the other effects.
         context.Session.IsRouted = true;
 
         // The client's writes on other connections came before this request.

@@ -223,7 +223,8 @@ internal static class TrustedRouterCommands
             normal.HardBytes, normal.SoftBytes, normal.SoftSeconds, pubSub.HardBytes, pubSub.SoftBytes, pubSub.SoftSeconds,
             engine.Access.Users.Any(user => user.Selectors.Count > 0 || user.Root is { AllKeys: false, Keys.Count: > 0 }) ? 1 : 0,
             engine.Shard.Refusal is not null ? 1 : 0,
-            engine.Shard is { Refusal: null, WriteRefusal: null } && engine.Replication.GetFacts().Lease is null or { Right: MasterWritePermission.Granted } ? 1 : 0,
+            engine.Shard is { Refusal: null, WriteRefusal: null }
+                && engine.Replication.GetFacts().Lease is null or { Right: MasterWritePermission.Granted } ? 1 : 0,
             engine.Access.Find("default") is { IsOpen: true, HasAllPermissions: true } ? 1 : 0,
         ];
         context.Reply.Array(settings.Length);

@@ -47,7 +47,9 @@ internal static class CuckooFilterCreation
     /// <summary>Whether a requested cuckoo filter capacity is in the allowed range.</summary>
     public static bool IsCapacity(long capacity, int bucketSize) => capacity >= 2 * bucketSize && capacity <= FilterLimits.CapacityMax;
 
-    /// <summary>Creates a cuckoo filter with the configured defaults at the command's key, which must be missing. On failure, writes the error and returns false.</summary>
+    /// <summary>
+    /// Creates a cuckoo filter with the configured defaults at the command's key, which must be missing. On failure, writes the error and returns false.
+    /// </summary>
     public static bool TryCreate(CommandContext context, long? capacity, out CuckooEditor filter)
     {
         ServerSettings settings = context.Settings;

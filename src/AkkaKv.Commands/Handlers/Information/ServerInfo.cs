@@ -89,7 +89,9 @@ internal static class ServerInfo
         WritePause(engine.Pause, context.NowMs, text);
     }
 
-    /// <summary>Writes Valkey's INFO fields on paused clients. A master that waits for its lease holds writes as in a failover; neither pause has a known end.</summary>
+    /// <summary>
+    /// Writes Valkey's INFO fields on paused clients. A master that waits for its lease holds writes as in a failover; neither pause has a known end.
+    /// </summary>
     private static void WritePause(PauseState pause, long nowMs, InfoText text)
     {
         long remainingMs = pause.RemainingMs(nowMs);

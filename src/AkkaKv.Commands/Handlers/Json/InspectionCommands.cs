@@ -50,7 +50,8 @@ internal static class InspectionCommands
 
     /// <summary>JSON.STRLEN key [path], in bytes.</summary>
     public static void StringLength(CommandContext context) =>
-        Length(context, JsonKind.String, new JsonInspectionErrors(NoKey: JsonErrors.NoSuchKey, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.ExpectedString));
+        Length(context, JsonKind.String,
+            new JsonInspectionErrors(NoKey: JsonErrors.NoSuchKey, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.ExpectedString));
 
     /// <summary>JSON.ARRLEN key [path].</summary>
     public static void ArrayLength(CommandContext context) =>
@@ -65,7 +66,8 @@ internal static class InspectionCommands
     {
         using var request = new JsonRequest(context);
         if (!request.TryRead(1, out Entry entry)
-            || !TrySelect(request, entry, JsonKind.Object, new JsonInspectionErrors(NoKey: JsonErrors.NoSuchKey, NoMatch: null, OtherKind: JsonErrors.NoObject)))
+            || !TrySelect(request, entry, JsonKind.Object,
+                new JsonInspectionErrors(NoKey: JsonErrors.NoSuchKey, NoMatch: null, OtherKind: JsonErrors.NoObject)))
         {
             return;
         }

@@ -41,7 +41,8 @@ internal static class MultiSetCommand
                 JsonSetPlanner.SetRoot(context, key, entry, values[triplet]);
             }
             else if (!Apply(
-                request, context.Database.EditJson(entry), (JsonSetAction)actions[triplet], values[triplet], triplet == 0 ? 0 : ends[triplet - 1], ends[triplet]))
+                request, context.Database.EditJson(entry), (JsonSetAction)actions[triplet], values[triplet], triplet == 0 ? 0 : ends[triplet - 1],
+                ends[triplet]))
             {
                 continue;
             }

@@ -40,7 +40,9 @@ internal static class SetCommand
         Finish(request, action, "json.set"u8);
     }
 
-    /// <summary>Parses the options after the value of JSON.SET or JSON.MERGE. FORMAT is RedisJSON's option for the value's notation; only JSON is supported.</summary>
+    /// <summary>
+    /// Parses the options after the value of JSON.SET or JSON.MERGE. FORMAT is RedisJSON's option for the value's notation; only JSON is supported.
+    /// </summary>
     public static bool TryReadOptions(in JsonRequest request, bool isMerge, out SetCondition condition, out FloatPrecision precision)
     {
         (condition, precision) = (SetCondition.Always, FloatPrecision.AsWritten);

@@ -10,7 +10,10 @@ internal static class CopyAsRestore
     // Half the maximum argument length, since the serialized form can be larger than the value.
     private const long ValueBytesMax = Database.MaxLength / 2;
 
-    /// <summary>Serializes the source of a COPY if it must be propagated as RESTORE; otherwise the payload is empty. If the value is too large, writes the error and returns false.</summary>
+    /// <summary>
+    /// Serializes the source of a COPY if it must be propagated as RESTORE; otherwise the payload is empty. If the value is too large, writes the error and
+    /// returns false.
+    /// </summary>
     public static bool TryPrepare(CommandContext context, Entry source, out ReadOnlyMemory<byte> payload)
     {
         payload = default;

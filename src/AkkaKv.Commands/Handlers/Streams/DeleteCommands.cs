@@ -15,7 +15,8 @@ internal static class DeleteCommands
     /// <summary>XDELEX key [KEEPREF | DELREF | ACKED] IDS count id…: the outcome for each id.</summary>
     public static void Delete(CommandContext context)
     {
-        if (context.TryWrite(context.Args[1], DataType.Stream, out Entry entry) && TryReadOptions(context, 2, out PendingEntryDeletionPolicy policy, out IdList ids))
+        if (context.TryWrite(context.Args[1], DataType.Stream, out Entry entry)
+            && TryReadOptions(context, 2, out PendingEntryDeletionPolicy policy, out IdList ids))
         {
             DeleteAll(context, entry, default, policy, ids);
         }
@@ -24,7 +25,8 @@ internal static class DeleteCommands
     /// <summary>XACKDEL key group [KEEPREF | DELREF | ACKED] IDS count id…: the outcome for each id.</summary>
     public static void AcknowledgeAndDelete(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.Stream, out Entry entry) && TryReadOptions(context, 3, out PendingEntryDeletionPolicy policy, out IdList ids))
+        if (context.TryRead(context.Args[1], DataType.Stream, out Entry entry)
+            && TryReadOptions(context, 3, out PendingEntryDeletionPolicy policy, out IdList ids))
         {
             StreamGroup group = entry.Exists ? context.Database.ReadStream(entry).FindGroup(context.Args[2]) : default;
             DeleteAll(context, group.Exists ? entry : default, group, policy, ids);

@@ -25,7 +25,9 @@ internal ref struct GroupAwareTrim : ITrimFilter
     public static long Run(CommandContext context, in StreamEditor stream, in TrimOptions options)
     {
         GroupAwareTrim filter = new(context, stream, options.Policy);
-        long deleted = options.Policy is PendingEntryDeletionPolicy.None or PendingEntryDeletionPolicy.Keep ? stream.Trim(options.Trim) : stream.Trim(options.Trim, ref filter);
+        long deleted = options.Policy is PendingEntryDeletionPolicy.None or PendingEntryDeletionPolicy.Keep
+            ? stream.Trim(options.Trim)
+            : stream.Trim(options.Trim, ref filter);
         if (deleted > filter._gapCount)
         {
             context.PropagateInstead(4);

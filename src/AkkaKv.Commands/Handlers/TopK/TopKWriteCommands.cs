@@ -114,7 +114,9 @@ internal static class TopKWriteCommands
         }
     }
 
-    /// <summary>Checks the memory for adding items to a top-k list. Assumes that as many as possible enter the list, so that the command cannot fail halfway.</summary>
+    /// <summary>
+    /// Checks the memory for adding items to a top-k list. Assumes that as many as possible enter the list, so that the command cannot fail halfway.
+    /// </summary>
     private static bool HasRoomForItems(CommandContext context, Entry entry, int step)
     {
         (long total, long longest) = (0, 0);

@@ -136,7 +136,8 @@ internal static class AddCommand
         return context.Require(context.IsReplicated, VectorArguments.InvalidVector);
     }
 
-    private static void Add(CommandContext context, Entry entry, VectorSetShape shape, ReadOnlySpan<byte> name, ReadOnlySpan<float> vector, VectorAddOptions options)
+    private static void Add(
+        CommandContext context, Entry entry, VectorSetShape shape, ReadOnlySpan<byte> name, ReadOnlySpan<float> vector, VectorAddOptions options)
     {
         ReadOnlySpan<byte> key = context.Args[1];
         ReadOnlySpan<byte> attributes = options.AttributesAt == 0 ? default : context.Args[options.AttributesAt];

@@ -46,7 +46,9 @@ internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemor
         return new QueryStage(context.Name(3), context.Name(4), inputs);
     }
 
-    /// <summary>A fingerprint of an index definition, equal on shards that define the index alike. It includes the index's own name, which an alias hides.</summary>
+    /// <summary>
+    /// A fingerprint of an index definition, equal on shards that define the index alike. It includes the index's own name, which an alias hides.
+    /// </summary>
     public static string FingerprintOf(IndexDefinition index)
     {
         var words = new OwnedArguments(DefinitionWriter.ToArguments(index with { SkipsInitialScan = false }));

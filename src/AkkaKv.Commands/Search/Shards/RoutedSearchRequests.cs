@@ -7,11 +7,17 @@ namespace AkkaKv.Commands.Search.Shards;
 /// <summary>Distinguishes requests that a router sends to all shards from those that reach only this one.</summary>
 internal static class RoutedSearchRequests
 {
-    /// <summary>Whether a router has sent the request to all shards. A router does not know the names from <c>rename-command</c>, and sends a renamed command to just one shard.</summary>
+    /// <summary>
+    /// Whether a router has sent the request to all shards. A router does not know the names from <c>rename-command</c>, and sends a renamed command to just
+    /// one shard.
+    /// </summary>
     public static bool IsFromRouter(CommandContext context) =>
         context is { Session.IsRouted: true, IsInTransaction: false, IsInScript: false } && context.IsWord(0, context.Row.NameBytes.Span);
 
-    /// <summary>Wraps a handler that describes indexes. A shard without slots misses index changes, so it makes a router wait for the next slot map instead of answering.</summary>
+    /// <summary>
+    /// Wraps a handler that describes indexes. A shard without slots misses index changes, so it makes a router wait for the next slot map instead of
+    /// answering.
+    /// </summary>
     public static CommandHandler OfOwners(CommandHandler handler) => SearchCommand.Of(context =>
     {
         if (context is { Session.IsRouted: true, Engine.Cluster.HasSlots: false })

@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Search.Shards;
 
 /// <summary>The slots that one query searches: all that the shard owns when the request arrives.</summary>
-/// <remarks>A query needs the right to serve its slots on arrival, as any read does: that right shows that this node has every write acknowledged earlier. Afterwards the slots only have to keep their keys. A slot that arrives later stays hidden, since the query may be past some of its keys.</remarks>
+/// <remarks>
+/// A query needs the right to serve its slots on arrival, as any read does: that right shows that this node has every write acknowledged earlier. Afterwards
+/// the slots only have to keep their keys. A slot that arrives later stays hidden, since the query may be past some of its keys.
+/// </remarks>
 internal sealed class SearchedSlots
 {
     private const string Moving = "TRYAGAIN Slots of this shard are changing their owner; no partial result is given";
@@ -32,7 +35,10 @@ internal sealed class SearchedSlots
     /// <summary>The filter that restricts a query to the searched slots, for <see cref="QueryScope.Slots"/>.</summary>
     public SlotFilter? Filter { get; }
 
-    /// <summary>Returns the slot map, or throws if the map gives this shard no slots. A router may still ask a node that has lost its slots or its disk, and that node's index definitions do not count.</summary>
+    /// <summary>
+    /// Returns the slot map, or throws if the map gives this shard no slots. A router may still ask a node that has lost its slots or its disk, and that node's
+    /// index definitions do not count.
+    /// </summary>
     public static SlotMap RequireAny(ClusterState cluster) =>
         cluster.HasSlots ? cluster.NewestMap! : throw new SearchException("TRYAGAIN A shard's master does not have its slots; no partial result is given");
 
@@ -52,7 +58,9 @@ internal sealed class SearchedSlots
 
     public override string ToString() => Describe(_spans);
 
-    /// <summary>Throws if a searched slot has moved away. A slot span includes the map version that assigned it, so a span that left and returned is detected too.</summary>
+    /// <summary>
+    /// Throws if a searched slot has moved away. A slot span includes the map version that assigned it, so a span that left and returned is detected too.
+    /// </summary>
     private void Check()
     {
         SlotMap map = _cluster.NewestMap!;

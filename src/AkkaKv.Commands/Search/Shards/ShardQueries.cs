@@ -16,7 +16,9 @@ internal delegate IQueryRequest RequestReader(CommandContext context, in Argumen
 /// </summary>
 internal static class ShardQueries
 {
-    /// <summary>The size limit for a shard's partial query result. The router and the merging master each hold the partial results of all shards, more than once.</summary>
+    /// <summary>
+    /// The size limit for a shard's partial query result. The router and the merging master each hold the partial results of all shards, more than once.
+    /// </summary>
     private const long PartBytesMax = 256 * 1024 * 1024;
 
     private const string Redefined = "TRYAGAIN The index has been changed during the query";
@@ -117,7 +119,9 @@ internal static class ShardQueries
         }
     }
 
-    /// <summary>Merges the partial results of all shards into the client's reply. A cursor's id includes a slot of this shard, by which routers find the cursor.</summary>
+    /// <summary>
+    /// Merges the partial results of all shards into the client's reply. A cursor's id includes a slot of this shard, by which routers find the cursor.
+    /// </summary>
     private static void Merge(CommandContext context, ClusterState cluster, QueryStage stage, IQueryRequest request)
     {
         SearchedSlots.RequireAny(cluster);

@@ -11,10 +11,14 @@ namespace AkkaKv.Commands.Search.Shards;
 /// </remarks>
 public static class ShardQueryProtocol
 {
-    /// <summary>The argument that a router sends instead of the query text to mark a request for one query stage. It is not a valid query in any dialect.</summary>
+    /// <summary>
+    /// The argument that a router sends instead of the query text to mark a request for one query stage. It is not a valid query in any dialect.
+    /// </summary>
     public const string Marker = "@@shard";
 
-    /// <summary>The first stage of a sharded query, without inputs. The master returns text statistics if the query uses scores, and otherwise its partial result.</summary>
+    /// <summary>
+    /// The first stage of a sharded query, without inputs. The master returns text statistics if the query uses scores, and otherwise its partial result.
+    /// </summary>
     public const string Begin = "BEGIN";
 
     /// <summary>The scoring stage of a sharded query: the master gets the text statistics of all shards and returns its partial result.</summary>

@@ -6,7 +6,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search.Shards;
 
-/// <summary>Handles commands that change search index definitions in a cluster with several shards. All shards must define their indexes alike, so only a router and the cluster's own tools may send these commands.</summary>
+/// <summary>
+/// Handles commands that change search index definitions in a cluster with several shards. All shards must define their indexes alike, so only a router and the
+/// cluster's own tools may send these commands.
+/// </summary>
 internal static class ShardedIndexDefinitionCommands
 {
     /// <summary>A handler that answers a router with the shard's slots, whether the change was in effect already, and the usual reply.</summary>

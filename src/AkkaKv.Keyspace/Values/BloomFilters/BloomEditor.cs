@@ -60,7 +60,9 @@ public readonly unsafe struct BloomEditor
         Root->Chain.Append(_location.Heap, (int)bytes, new BloomProbes(NextLayer));
     }
 
-    /// <summary>Overwrites the Bloom filter's bits at an offset with a loaded chunk, which must fit into what <see cref="BloomView.DataFrom"/> returns.</summary>
+    /// <summary>
+    /// Overwrites the Bloom filter's bits at an offset with a loaded chunk, which must fit into what <see cref="BloomView.DataFrom"/> returns.
+    /// </summary>
     public void Overwrite(long offset, ReadOnlySpan<byte> chunk)
     {
         _location.BeginChange();

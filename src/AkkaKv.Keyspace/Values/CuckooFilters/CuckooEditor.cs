@@ -105,7 +105,9 @@ public readonly unsafe struct CuckooEditor
         Root->Chain.Append(_location.Heap, bytes, new CuckooBuckets((uint)(bytes / size), size));
     }
 
-    /// <summary>Overwrites the cuckoo filter's buckets at an offset with a loaded chunk, which must fit into what <see cref="CuckooView.DataFrom"/> returns.</summary>
+    /// <summary>
+    /// Overwrites the cuckoo filter's buckets at an offset with a loaded chunk, which must fit into what <see cref="CuckooView.DataFrom"/> returns.
+    /// </summary>
     public void Overwrite(long offset, ReadOnlySpan<byte> chunk)
     {
         _location.BeginChange();

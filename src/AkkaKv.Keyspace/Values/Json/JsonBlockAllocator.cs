@@ -127,7 +127,9 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
         FreeSome(cell, ref unlimited);
     }
 
-    /// <summary>Frees part of a cell's JSON value, charging the budget one unit per table row. After a false result, the value may only be passed to this method again.</summary>
+    /// <summary>
+    /// Frees part of a cell's JSON value, charging the budget one unit per table row. After a false result, the value may only be passed to this method again.
+    /// </summary>
     public bool FreeSome(byte* cell, ref int budget)
     {
         if (JsonTag.IsTable(cell))

@@ -231,7 +231,9 @@ internal static class JsonCborReader
         }
     }
 
-    /// <summary>Aborts loading an oversized document early. A packed value is never twice as long as its text size, so no document within the limit is refused.</summary>
+    /// <summary>
+    /// Aborts loading an oversized document early. A packed value is never twice as long as its text size, so no document within the limit is refused.
+    /// </summary>
     private static void ThrowIfTooLarge(JsonBuilder builder)
     {
         if (builder.Length > 2 * JsonLimits.TextSizeMax)

@@ -14,7 +14,10 @@ public readonly unsafe struct JsonChild
         Value = new JsonValue(value);
     }
 
-    /// <summary>The child's position in its parent, one step of a location for <see cref="JsonEditor"/>. For an array element it is the index. Positions of object members ascend, but may have gaps.</summary>
+    /// <summary>
+    /// The child's position in its parent, one step of a location for <see cref="JsonEditor"/>. For an array element it is the index. Positions of object
+    /// members ascend, but may have gaps.
+    /// </summary>
     public int Position { get; }
 
     /// <summary>The name of a JSON object member; empty for an array element.</summary>

@@ -219,7 +219,10 @@ public readonly unsafe struct JsonEditor
         return target;
     }
 
-    /// <summary>Makes room around an edit's target: gives the enclosing packed JSON value its own cell, or converts it to a table if it already has one. Returns the updated target.</summary>
+    /// <summary>
+    /// Makes room around an edit's target: gives the enclosing packed JSON value its own cell, or converts it to a table if it already has one. Returns the
+    /// updated target.
+    /// </summary>
     private JsonEditTarget Unpack(scoped in JsonEditTarget target, ReadOnlySpan<int> location)
     {
         if (target.Cell == null)

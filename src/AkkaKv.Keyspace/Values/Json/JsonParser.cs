@@ -2,7 +2,10 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>Parses and creates JSON values that belong to no document yet, without allocating. The values stay valid until <see cref="Reset"/>, as long as the parser is referenced. Reset the parser after each command: until then it holds the memory of large values.</summary>
+/// <summary>
+/// Parses and creates JSON values that belong to no document yet, without allocating. The values stay valid until <see cref="Reset"/>, as long as the parser is
+/// referenced. Reset the parser after each command: until then it holds the memory of large values.
+/// </summary>
 public sealed class JsonParser
 {
     private readonly JsonBuilder _builder = new();

@@ -6,7 +6,9 @@ namespace AkkaKv.Keyspace.Values.Json;
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal unsafe struct JsonRoot
 {
-    /// <summary>The document's root JSON value. This field comes first, so that a document is read from the start of the key's value in either layout.</summary>
+    /// <summary>
+    /// The document's root JSON value. This field comes first, so that a document is read from the start of the key's value in either layout.
+    /// </summary>
     public fixed byte Cell[JsonTag.CellSize];
 
     /// <summary>Bytes of all memory blocks (boxes and tables) of the JSON document.</summary>

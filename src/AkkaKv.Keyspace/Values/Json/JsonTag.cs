@@ -42,7 +42,10 @@ internal static unsafe class JsonTag
     public const byte ArrayTable = 0xCB;
     public const byte ObjectTable = 0xCC;
 
-    /// <summary>The tag of a JSON decimal, to which a scale of 0 to <see cref="DecimalScaleMax"/> is added. The value is a 32-bit integer divided by that power of ten. Prices and coordinates would take more room as doubles than as text.</summary>
+    /// <summary>
+    /// The tag of a JSON decimal, to which a scale of 0 to <see cref="DecimalScaleMax"/> is added. The value is a 32-bit integer divided by that power of ten.
+    /// Prices and coordinates would take more room as doubles than as text.
+    /// </summary>
     public const byte Decimal = 0xD0;
     public const int DecimalScaleMax = 15;
 

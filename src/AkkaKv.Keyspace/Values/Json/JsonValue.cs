@@ -93,7 +93,10 @@ public readonly unsafe struct JsonValue
     /// <summary>The JSON value's nesting depth: 0 for a scalar. Computing it visits the whole value.</summary>
     public int Depth => JsonValueMetrics.DepthOf(this);
 
-    /// <summary>An upper bound for the length of the JSON value's compact text: each float counts as 24 bytes, and each element or member with a comma. Computing it visits the whole value.</summary>
+    /// <summary>
+    /// An upper bound for the length of the JSON value's compact text: each float counts as 24 bytes, and each element or member with a comma. Computing it
+    /// visits the whole value.
+    /// </summary>
     public long TextSize => JsonValueMetrics.TextSizeOf(this);
 
     /// <summary>Bytes of memory that the JSON value takes. Computing it visits the whole value.</summary>

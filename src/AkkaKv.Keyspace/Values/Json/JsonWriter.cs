@@ -31,7 +31,9 @@ public sealed unsafe class JsonWriter
     /// <summary>The JSON text written so far, valid until the writer's next call.</summary>
     public ReadOnlySpan<byte> Written => new(_text.Start, _text.Length);
 
-    /// <summary>The most bytes that the JSON text may have, at most <see cref="LengthMax"/>. Set the limit before writing; <see cref="Reset"/> lifts it.</summary>
+    /// <summary>
+    /// The most bytes that the JSON text may have, at most <see cref="LengthMax"/>. Set the limit before writing; <see cref="Reset"/> lifts it.
+    /// </summary>
     public int LengthLimit { get; set; } = LengthMax;
 
     /// <summary>

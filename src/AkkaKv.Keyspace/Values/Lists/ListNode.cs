@@ -135,7 +135,10 @@ internal readonly unsafe struct ListNode
         _head->Count++;
     }
 
-    /// <summary>Inserts an element of the given encoded size at offset <paramref name="at"/> of the list node, and returns its new offset. One side of the node must have room; if both do, the shorter side moves.</summary>
+    /// <summary>
+    /// Inserts an element of the given encoded size at offset <paramref name="at"/> of the list node, and returns its new offset. One side of the node must
+    /// have room; if both do, the shorter side moves.
+    /// </summary>
     public int Insert(int at, Element element, int size)
     {
         Debug.Assert(at >= Start && at <= End && (size <= RoomBefore || size <= RoomBehind));
@@ -197,7 +200,10 @@ internal readonly unsafe struct ListNode
         _head->Count -= count;
     }
 
-    /// <summary>Removes up to <paramref name="budget"/> entries that equal <paramref name="element"/> from the list node, searching from the front or the end. Returns how many.</summary>
+    /// <summary>
+    /// Removes up to <paramref name="budget"/> entries that equal <paramref name="element"/> from the list node, searching from the front or the end. Returns
+    /// how many.
+    /// </summary>
     public int RemoveEqual(Element element, bool fromEnd, ref long budget)
     {
         var removed = 0;

@@ -188,7 +188,9 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
 
     private bool Admits(ListNode node, int size) => node.Count < limit.Count && node.Length + size <= limit.Length;
 
-    /// <summary>Makes room at one side of a list node that is below its limit: by moving its entries if half of it is free, or by giving it a larger block.</summary>
+    /// <summary>
+    /// Makes room at one side of a list node that is below its limit: by moving its entries if half of it is free, or by giving it a larger block.
+    /// </summary>
     private bool TryMakeRoom(ref ListNode node, int size, bool behind)
     {
         var room = node.Capacity - ListNode.HeadSize;

@@ -3,7 +3,9 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Keyspace.Values.Lists;
 
 /// <summary>The capacity of a large list's node: <c>list-max-listpack-size</c>, fitted to the allocator's block sizes.</summary>
-/// <param name="setting">The value of <c>list-max-listpack-size</c>. Positive: that many elements per node, but no more than 8 KB; -1 to -5: 4, 8, 16, 32, 64 KB.</param>
+/// <param name="setting">
+/// The value of <c>list-max-listpack-size</c>. Positive: that many elements per node, but no more than 8 KB; -1 to -5: 4, 8, 16, 32, 64 KB.
+/// </param>
 internal readonly struct ListNodeLimit(int setting)
 {
     private const int SafetyLimit = 8192;

@@ -60,7 +60,8 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
         }
     }
 
-    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new ListSnapshotIterator(contents, entry, bit, heap);
+    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) =>
+        new ListSnapshotIterator(contents, entry, bit, heap);
 
     public byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.ListQuicklist2;
 

@@ -29,7 +29,10 @@ internal unsafe struct ListRoot
     /// <summary>Whether Redis 8 would call the list a quicklist: it has outgrown one listpack, and has not shrunk to half of one since.</summary>
     public bool IsQuicklist;
 
-    /// <summary>Frees part of a large list; see <see cref="Types.IStructureOperations.FreeSome"/>. A node counts as one element, because freeing it does not read its elements.</summary>
+    /// <summary>
+    /// Frees part of a large list; see <see cref="Types.IStructureOperations.FreeSome"/>. A node counts as one element, because freeing it does not read its
+    /// elements.
+    /// </summary>
     public static bool FreeSome(ListRoot* root, NativeHeap heap, ref int budget)
     {
         while (!root->First.IsNull)

@@ -116,7 +116,9 @@ internal static class ListpackEntry
             : new Element(ReadWideInteger(first, ref data));
     }
 
-    /// <summary>Whether a listpack entry equals <paramref name="element"/>, which must be in canonical form, so that both are integers or both are text.</summary>
+    /// <summary>
+    /// Whether a listpack entry equals <paramref name="element"/>, which must be in canonical form, so that both are integers or both are text.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool Matches(ref readonly byte entry, Element element)
     {

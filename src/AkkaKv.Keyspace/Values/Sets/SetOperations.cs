@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Sets;
 
-/// <summary>Implements the per-type operations for sets. Redis 7.0 has no compact set of strings, so such a set is saved as a hash table, and reported as one at that version.</summary>
+/// <summary>
+/// Implements the per-type operations for sets. Redis 7.0 has no compact set of strings, so such a set is saved as a hash table, and reported as one at that
+/// version.
+/// </summary>
 internal sealed unsafe class SetOperations : TableOperations, ICollectionOperations
 {
     public override DataType Type => DataType.Set;

@@ -227,7 +227,9 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         }
     }
 
-    /// <summary>Tries to change a score without moving the element in the tree. Most score changes are too small to move an element past its neighbours.</summary>
+    /// <summary>
+    /// Tries to change a score without moving the element in the tree. Most score changes are too small to move an element past its neighbours.
+    /// </summary>
     private bool TryChangeInPlace(double score, EntryBlock element, double newScore)
     {
         var bound = new ElementBound(score, element.Key, behind: true);

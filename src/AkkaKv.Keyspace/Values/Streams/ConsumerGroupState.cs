@@ -22,7 +22,9 @@ internal unsafe struct ConsumerGroupState
     /// <summary>The pending entries that no consumer has (XNACK), by <see cref="PendingEntryState.TimeKey"/>: in the order of their release.</summary>
     public IdTreeRoot Nacked;
 
-    /// <summary>The pending entries that have a consumer, by <see cref="PendingEntryState.TimeKey"/>. Maintained only if <see cref="IsOrderedByTime"/>.</summary>
+    /// <summary>
+    /// The pending entries that have a consumer, by <see cref="PendingEntryState.TimeKey"/>. Maintained only if <see cref="IsOrderedByTime"/>.
+    /// </summary>
     public IdTreeRoot ByTime;
 
     /// <summary>The <see cref="PendingEntryState.Serial"/> for the group's next delivery or release.</summary>

@@ -9,7 +9,8 @@ internal static unsafe class StreamAppender
     /// <summary>Redis adds no entry whose fields and values together have more bytes.</summary>
     public const long MaxEntrySize = 1 << 30;
 
-    // The most bytes for a stream entry's bookkeeping integers: flags, id, field count and element count, plus the master entry's count, which may become longer.
+    // The most bytes for a stream entry's bookkeeping integers: flags, id, field count and element count, plus the master entry's count, which may become
+    // longer.
     private const int IntegersSize = 6 * ListpackEntry.MaxIntegerSize;
 
     public static void Append<TFields>(IdTree nodes, NativeHeap heap, EncodingLimits limits, StreamId id, in TFields fields)

@@ -44,7 +44,8 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
 
     public void MarkAll(EntryBlock entry, byte bit, byte marks) => StreamRoot.MarkAll(RootOf(entry), bit, marks);
 
-    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new StreamSnapshotIterator(contents, entry, bit, heap);
+    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) =>
+        new StreamSnapshotIterator(contents, entry, bit, heap);
 
     public byte RdbTypeOfParts(in SnapshotPart start) => start.StreamRdbType;
 

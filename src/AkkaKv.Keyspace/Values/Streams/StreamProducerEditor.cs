@@ -24,7 +24,10 @@ public readonly unsafe ref struct StreamProducerEditor
 
     private IdTree ByExpiry => new(&Root->ByExpiry, Heap);
 
-    /// <summary>Sets the stream's idempotency limits; both 0 to use the server's settings. A change drops all ids, as in Redis. False if the stream already had these limits.</summary>
+    /// <summary>
+    /// Sets the stream's idempotency limits; both 0 to use the server's settings. A change drops all ids, as in Redis. False if the stream already had these
+    /// limits.
+    /// </summary>
     public bool SetLimits(int durationSeconds, int maxSize)
     {
         if (Root != null && Root->DurationSeconds == durationSeconds && Root->MaxSize == maxSize)

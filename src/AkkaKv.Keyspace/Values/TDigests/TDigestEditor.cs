@@ -26,7 +26,9 @@ public readonly ref struct TDigestEditor
     /// <summary>The most bytes that the result of <see cref="Merge"/> can have.</summary>
     public static int MergedSizeMax(int compression, ReadOnlySpan<Entry> sources) => TDigestView.SizeOf(MergedCountMax(compression, sources));
 
-    /// <summary>Merges the t-digests in <paramref name="sources"/> into a key, which is missing or holds a t-digest. The key may be one of the sources.</summary>
+    /// <summary>
+    /// Merges the t-digests in <paramref name="sources"/> into a key, which is missing or holds a t-digest. The key may be one of the sources.
+    /// </summary>
     /// <returns>False, with nothing changed, if the merged t-digest would have more than <see cref="TDigestView.ObservationsMax"/> observations.</returns>
     public static bool Merge(Database database, ReadOnlySpan<byte> key, int compression, ReadOnlySpan<Entry> sources)
     {

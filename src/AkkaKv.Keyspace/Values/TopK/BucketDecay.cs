@@ -12,7 +12,8 @@ namespace AkkaKv.Keyspace.Values.TopK;
 /// </remarks>
 internal struct BucketDecay(double decay, uint additions, uint fingerprint)
 {
-    // The most bucket decrements per addition that are drawn at random. Further ones take their expected number of tries, which bounds the time of a large increment. The spread of a long sum is small.
+    // The most bucket decrements per addition that are drawn at random. Further ones take their expected number of tries, which bounds the time of a large
+    // increment. The spread of a long sum is small.
     private const int DrawnDecrementsMax = 16;
 
     // The number of bits that holds any top-k increment.
@@ -23,7 +24,9 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
 
     private ulong _state = ((ulong)additions << 32) | fingerprint;
 
-    /// <summary>Decays a top-k bucket's count. If it reaches zero, returns the count with which the new item takes the bucket: the tries from the last decrement on.</summary>
+    /// <summary>
+    /// Decays a top-k bucket's count. If it reaches zero, returns the count with which the new item takes the bucket: the tries from the last decrement on.
+    /// </summary>
     public uint Apply(ref uint count, uint tries)
     {
         for (var drawn = 0; drawn < DrawnDecrementsMax; drawn++)

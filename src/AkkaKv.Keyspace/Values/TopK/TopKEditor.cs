@@ -86,7 +86,9 @@ public readonly ref struct TopKEditor
         return highest;
     }
 
-    /// <summary>In the top-k heap, an item sinks past an equal count only at its first step, as in Redis. The order decides which of equal items is expelled next.</summary>
+    /// <summary>
+    /// In the top-k heap, an item sinks past an equal count only at its first step, as in Redis. The order decides which of equal items is expelled next.
+    /// </summary>
     private static void SiftDown(Span<TopKHeapItem> heap, int start)
     {
         var moving = heap[start];

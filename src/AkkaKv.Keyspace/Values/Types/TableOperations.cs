@@ -41,7 +41,8 @@ internal abstract unsafe class TableOperations : TypeOperations, IPartOperations
         }
     }
 
-    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new HashTableSnapshotIterator(contents, entry, bit, heap);
+    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) =>
+        new HashTableSnapshotIterator(contents, entry, bit, heap);
 
     public IIncrementalCommandRewriter BeginRewrite(in SnapshotPart start, ICommandOutput output)
     {

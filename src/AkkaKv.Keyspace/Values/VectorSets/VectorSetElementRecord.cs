@@ -27,7 +27,8 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     private ReadOnlySpan<VectorRecordLink> Links => MemoryMarshal.Cast<byte, VectorRecordLink>(_bytes[(sizeof(VectorRecordHeader) + Format.Bytes)..]);
 
     /// <summary>Bytes that are enough for any record of a format.</summary>
-    public static int BytesMax(VectorFormat format) => sizeof(VectorRecordHeader) + format.Bytes + ((GraphRoot.LevelMax + 1) * GraphRoot.LinksMax * sizeof(VectorRecordLink));
+    public static int BytesMax(VectorFormat format) =>
+        sizeof(VectorRecordHeader) + format.Bytes + ((GraphRoot.LevelMax + 1) * GraphRoot.LinksMax * sizeof(VectorRecordLink));
 
     /// <summary>Writes the record of a node, and returns its length.</summary>
     public static int Write(VectorSetRoot* set, GraphNode* node, Span<byte> record)

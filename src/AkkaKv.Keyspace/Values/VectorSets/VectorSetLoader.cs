@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>Loads a vector set with its graph, in the format that <see cref="VectorSetSaver"/> describes. No node is linked before all are loaded, because links also name later nodes.</summary>
+/// <summary>
+/// Loads a vector set with its graph, in the format that <see cref="VectorSetSaver"/> describes. No node is linked before all are loaded, because links also
+/// name later nodes.
+/// </summary>
 internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAllocator blocks, ModuleFields fields)
 {
     // The most links that Redis accepts in a layer.

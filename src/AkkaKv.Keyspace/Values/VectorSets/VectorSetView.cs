@@ -89,7 +89,9 @@ public readonly unsafe ref struct VectorSetView
         var graph = &_root->Graph;
         var node = search.QueryOf(graph->Format, query);
         return new VectorMatches(
-            graph, filter is null ? search.Scan(graph, node, count, default(AcceptAllNodesFilter)) : search.Scan(graph, node, count, new AttributeNodeFilter(filter)));
+            graph, filter is null
+                ? search.Scan(graph, node, count, default(AcceptAllNodesFilter))
+                : search.Scan(graph, node, count, new AttributeNodeFilter(filter)));
     }
 
     private VectorElement ElementOf(TreeCursor cursor) => new(&_root->Graph, VectorSetElementData.Of(cursor.Element)->Node);

@@ -28,7 +28,10 @@ internal sealed class AofFileReader
         }
     }
 
-    /// <summary>The append-only file's size without the zeros at its end. After a loss of power a file can be longer than the data that reached the disk; every complete command and line ends with a line feed.</summary>
+    /// <summary>
+    /// The append-only file's size without the zeros at its end. After a loss of power a file can be longer than the data that reached the disk; every complete
+    /// command and line ends with a line feed.
+    /// </summary>
     public long End { get; }
 
     /// <summary>Where the next checksum line is expected; null: the commands here may have none.</summary>

@@ -4,7 +4,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>The open append-only file and how much of the command stream it has. <see cref="AofWriter"/> decides when to write and fsync, on one thread at a time; any thread may read the offsets.</summary>
+/// <summary>
+/// The open append-only file and how much of the command stream it has. <see cref="AofWriter"/> decides when to write and fsync, on one thread at a time; any
+/// thread may read the offsets.
+/// </summary>
 /// <remarks>
 /// Offsets count the bytes of the stream; the file also has a checksum line before each write. With <c>always</c>, written bytes stay in memory until they are
 /// fsynced. After a failed fsync it is unknown which of them reached the disk, so they are truncated and written again.

@@ -2,7 +2,9 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Notifies the keyspace that the append-only file's writer has made progress. The same message is posted each time, so that nothing is allocated.</summary>
+/// <summary>
+/// Notifies the keyspace that the append-only file's writer has made progress. The same message is posted each time, so that nothing is allocated.
+/// </summary>
 /// <param name="keyspace">The keyspace's mailbox.</param>
 /// <param name="look">The action that the keyspace runs when the append-only file's writer has made progress.</param>
 internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWork

@@ -6,7 +6,10 @@ internal enum AofState
     /// <summary>The append-only file is off, and no commands are written.</summary>
     Off,
 
-    /// <summary>Commands are appended, but the append-only file's base snapshot is not complete yet. The manifest still names older files, which are consistent in themselves.</summary>
+    /// <summary>
+    /// Commands are appended, but the append-only file's base snapshot is not complete yet. The manifest still names older files, which are consistent in
+    /// themselves.
+    /// </summary>
     AwaitsBase,
 
     /// <summary>The append-only file is on, and has all data.</summary>

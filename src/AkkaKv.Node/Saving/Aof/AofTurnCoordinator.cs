@@ -78,7 +78,10 @@ internal sealed class AofTurnCoordinator
         }
     }
 
-    /// <summary>Ends the open stream of commands and begins a new stream in the given append-only file. No reply waits for the new stream before <see cref="CommitGate.Use"/>.</summary>
+    /// <summary>
+    /// Ends the open stream of commands and begins a new stream in the given append-only file. No reply waits for the new stream before
+    /// <see cref="CommitGate.Use"/>.
+    /// </summary>
     public void Open(IAofFile file)
     {
         Close();

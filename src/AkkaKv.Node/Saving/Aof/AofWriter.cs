@@ -9,7 +9,11 @@ namespace AkkaKv.Node.Saving.Aof;
 /// Decides when, and on which thread, the stream of commands is written and fsynced. A failed operation is retried until it succeeds. Meanwhile
 /// <see cref="Error"/> has the reason, and the unwritten bytes wait in memory.
 /// </summary>
-/// <remarks>The append-only file's writer has a worker of its own, so the keyspace never waits long for the disk. Each step of the worker is one write, one fsync or one queued action. Writing a few bytes takes no longer than waking the worker, so the keyspace's thread does that itself while the worker sleeps (<see cref="TryWriteHere"/>). The thread that uses <see cref="_output"/> holds <see cref="_work"/>.</remarks>
+/// <remarks>
+/// The append-only file's writer has a worker of its own, so the keyspace never waits long for the disk. Each step of the worker is one write, one fsync or one
+/// queued action. Writing a few bytes takes no longer than waking the worker, so the keyspace's thread does that itself while the worker sleeps
+/// (<see cref="TryWriteHere"/>). The thread that uses <see cref="_output"/> holds <see cref="_work"/>.
+/// </remarks>
 internal sealed class AofWriter
 {
     /// <summary>The most bytes written to the append-only file on the keyspace's thread, for which every client waits.</summary>
@@ -173,7 +177,9 @@ internal sealed class AofWriter
     /// <summary>
     /// With <c>always</c> and a fast disk, writes and fsyncs the pending bytes on the appending thread. Returns false if that is left to the worker.
     /// </summary>
-    /// <remarks>No client is answered before the fsync, so fsyncing on the appending thread makes no client wait longer, and it saves two thread switches.</remarks>
+    /// <remarks>
+    /// No client is answered before the fsync, so fsyncing on the appending thread makes no client wait longer, and it saves two thread switches.
+    /// </remarks>
     public bool TryFsyncHere()
     {
         var now = _clock.MonotonicMs;

@@ -44,7 +44,9 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 
     private long Now => clock.MonotonicMs;
 
-    /// <summary>Makes replies wait for the given append-only file stream from now on. Replies that waited for the previous stream stop waiting for it.</summary>
+    /// <summary>
+    /// Makes replies wait for the given append-only file stream from now on. Replies that waited for the previous stream stop waiting for it.
+    /// </summary>
     public void Use(AofStream? stream)
     {
         StopWaitingForFile(_held);

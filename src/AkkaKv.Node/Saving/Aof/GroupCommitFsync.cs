@@ -16,7 +16,9 @@ internal sealed class GroupCommitFsync(INetwork network, IMailbox keyspace, Acti
     private long _leftAt = -1;
     private bool _isComing;
 
-    /// <summary>Whether the appended bytes will be fsynced at the end of the socket thread's round. If false, the append-only file's writer must be woken.</summary>
+    /// <summary>
+    /// Whether the appended bytes will be fsynced at the end of the socket thread's round. If false, the append-only file's writer must be woken.
+    /// </summary>
     public bool Takes(AofStream stream)
     {
         if (_isComing || stream is not { IsAlways: true, WaitingBytes: > 0 } || stream.EndOffset == _leftAt)

@@ -53,7 +53,10 @@ internal static class Ziplist
         return at == bytes.Length - 1 && last == (uint)lastSeen && (declared == CountUnknown || declared == count) ? count : -1;
     }
 
-    /// <summary>Reads the ziplist entry at <paramref name="at"/> and advances past it. An integer is returned as text in <paramref name="scratch"/>, which needs <see cref="ScratchSize"/> bytes.</summary>
+    /// <summary>
+    /// Reads the ziplist entry at <paramref name="at"/> and advances past it. An integer is returned as text in <paramref name="scratch"/>, which needs
+    /// <see cref="ScratchSize"/> bytes.
+    /// </summary>
     public static ReadOnlySpan<byte> Next(ReadOnlySpan<byte> ziplist, ref int at, Span<byte> scratch)
     {
         var entry = ziplist[(at + PreviousSize(ziplist[at]))..];

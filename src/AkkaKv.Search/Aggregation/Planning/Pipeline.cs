@@ -16,7 +16,10 @@ namespace AkkaKv.Search.Aggregation.Planning;
 /// <param name="HasScore">Whether a score column follows the distance columns.</param>
 internal sealed record Pipeline(PipelineStage[] Stages, LoadStep[] LateLoads, PipelineOutput[] Outputs, int Distances, bool HasScore)
 {
-    /// <summary>The column with a row's KNN distance, its position after an earlier stage's sort, or zero. With <see cref="KeyColumn"/> it gives all rows a total order, whichever shard or index found them first.</summary>
+    /// <summary>
+    /// The column with a row's KNN distance, its position after an earlier stage's sort, or zero. With <see cref="KeyColumn"/> it gives all rows a total order,
+    /// whichever shard or index found them first.
+    /// </summary>
     public const int RankColumn = 0;
 
     /// <summary>The column with the document's key, or with the encoded values of a group.</summary>

@@ -1,6 +1,8 @@
 namespace AkkaKv.Search.Aggregation.Planning;
 
-/// <summary>An FT.AGGREGATE clause as written in the request. Names are resolved later, because the query and parameters that they depend on may follow.</summary>
+/// <summary>
+/// An FT.AGGREGATE clause as written in the request. Names are resolved later, because the query and parameters that they depend on may follow.
+/// </summary>
 internal abstract record PipelineClause;
 
 /// <summary>One field after LOAD.</summary>

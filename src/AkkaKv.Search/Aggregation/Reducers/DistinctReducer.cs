@@ -95,7 +95,9 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
         return Value.Compare(first, second);
     }
 
-    /// <summary>A group-value pair with a cached sort prefix (the number, or the text's first bytes), so that most comparisons need not fetch the value.</summary>
+    /// <summary>
+    /// A group-value pair with a cached sort prefix (the number, or the text's first bytes), so that most comparisons need not fetch the value.
+    /// </summary>
     private readonly record struct GroupValueSortKey(int Pair, int Group, ValueKind Kind, double Lead)
     {
         public static GroupValueSortKey Of(int pair, in ReducerState state)

@@ -5,7 +5,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>Executes GROUPBY. Groups are numbered, and each reducer keeps its states by group number. A shard's partial result has the groups' keys first, then the states.</summary>
+/// <summary>
+/// Executes GROUPBY. Groups are numbered, and each reducer keeps its states by group number. A shard's partial result has the groups' keys first, then the
+/// states.
+/// </summary>
 internal sealed class Grouper(GroupStageTerminator grouping, QueryBudget budget) : RowCollector
 {
     // The fixed cost of a group lookup, in addition to its key's bytes.

@@ -8,7 +8,9 @@ using AkkaKv.Search.Queries;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>One run of an aggregation pipeline. The first stage is fed by an index or by the shards' partial results; later stages are the same in both cases.</summary>
+/// <summary>
+/// One run of an aggregation pipeline. The first stage is fed by an index or by the shards' partial results; later stages are the same in both cases.
+/// </summary>
 internal sealed class PipelineRun
 {
     // The version of the record format, so that servers with different formats refuse each other's partial results.

@@ -78,7 +78,9 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return rank + EntryIndex(node, probe);
     }
 
-    /// <summary>Copies the first entries that are not less than the probe, and returns their count. The buffer is filled unless the tree has no more entries.</summary>
+    /// <summary>
+    /// Copies the first entries that are not less than the probe, and returns their count. The buffer is filled unless the tree has no more entries.
+    /// </summary>
     public int Read<TProbe>(scoped TProbe probe, Span<TEntry> buffer)
         where TProbe : IComparable<TEntry>, allows ref struct => _root == null ? 0 : ReadFrom(_root, probe, buffer);
 
@@ -138,7 +140,9 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return count;
     }
 
-    /// <summary>Inserts an entry below a node that is not full. Full children are split on the way down, so the tree is consistent at every allocation.</summary>
+    /// <summary>
+    /// Inserts an entry below a node that is not full. Full children are split on the way down, so the tree is consistent at every allocation.
+    /// </summary>
     private bool AddTo<TProbe>(TreeNode* node, TEntry entry, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {

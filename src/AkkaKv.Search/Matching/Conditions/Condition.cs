@@ -18,7 +18,9 @@ internal enum ConditionCost
 /// </summary>
 internal abstract class Condition(MatchContext context, double weight)
 {
-    /// <summary>The condition's candidate documents, set by <see cref="Plan"/>; null if all documents must be tested or the candidates exceed the limit.</summary>
+    /// <summary>
+    /// The condition's candidate documents, set by <see cref="Plan"/>; null if all documents must be tested or the candidates exceed the limit.
+    /// </summary>
     public CandidateSource? Candidates { get; protected set; }
 
     public virtual ConditionCost Effort => ConditionCost.Lookup;
@@ -50,7 +52,9 @@ internal abstract class Condition(MatchContext context, double weight)
 
     public abstract bool Test();
 
-    /// <summary>Finds the condition's <see cref="Candidates"/>. May give up if there are more than <paramref name="limit"/>, because a better source exists then.</summary>
+    /// <summary>
+    /// Finds the condition's <see cref="Candidates"/>. May give up if there are more than <paramref name="limit"/>, because a better source exists then.
+    /// </summary>
     public virtual IEnumerable<WorkStep> Plan(long limit) => [];
 
     public virtual double Score() => 0;
@@ -71,7 +75,9 @@ internal abstract class Condition(MatchContext context, double weight)
     /// <summary>Calls <paramref name="visit"/> with the id of each term whose rarity can affect a score.</summary>
     public virtual IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit) => [];
 
-    /// <summary>Builds the condition for a query word. With stemming, it matches the word itself, other words with the same stem, and the stem as a word.</summary>
+    /// <summary>
+    /// Builds the condition for a query word. With stemming, it matches the word itself, other words with the same stem, and the stem as a word.
+    /// </summary>
     private static Condition OfWord(WordNode node, MatchContext context)
     {
         if (node.Pattern.Kind != PatternKind.Exact)

@@ -39,7 +39,9 @@ internal sealed class OrBranchTermIndex
         }
     }
 
-    /// <summary>The positions of the OR alternatives that the document can match, ascending; null if the document has so many terms that testing all is cheaper.</summary>
+    /// <summary>
+    /// The positions of the OR alternatives that the document can match, ascending; null if the document has so many terms that testing all is cheaper.
+    /// </summary>
     public List<int>? FindPossible(MatchContext context)
     {
         ReadOnlySpan<ulong> rest = context.Record.Occurrences;

@@ -211,7 +211,10 @@ internal sealed class WordPatternCondition(MatchContext context, WordNode node)
     }
 }
 
-/// <summary>A query condition for a tag pattern, scored like <c>*</c>. Tags are often unique, and scoring each by its rarity would make shards exchange every selected tag.</summary>
+/// <summary>
+/// A query condition for a tag pattern, scored like <c>*</c>. Tags are often unique, and scoring each by its rarity would make shards exchange every selected
+/// tag.
+/// </summary>
 internal sealed class TagPatternCondition(MatchContext context, TagField field, TermPattern pattern)
     : PatternCondition(context, weight: 1, new TermExpansion(TermKind.Tag, field.Number, pattern))
 {

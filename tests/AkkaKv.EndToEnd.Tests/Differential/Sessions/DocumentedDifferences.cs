@@ -54,13 +54,18 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     /// <summary>Whether WATCH was ever sent.</summary>
     public bool HasWatched { get; private set; }
 
-    /// <summary>Whether a failover may close the client's connection: the client cannot be notified to drop its cache, or its current user may not repeat its subscriptions.</summary>
+    /// <summary>
+    /// Whether a failover may close the client's connection: the client cannot be notified to drop its cache, or its current user may not repeat its
+    /// subscriptions.
+    /// </summary>
     public bool EndsWithMaster { get; private set; }
 
     public static bool MayBlock(Request request) =>
         Blocking.Contains(request.Name) || (request.Name == "XREAD" && Has(request, "BLOCK"));
 
-    /// <summary>Whether the router answered a different error instead of NOPERM, which is allowed for a multi-slot request that is also wrong in another way.</summary>
+    /// <summary>
+    /// Whether the router answered a different error instead of NOPERM, which is allowed for a multi-slot request that is also wrong in another way.
+    /// </summary>
     public static bool IsOtherError(Request request, Frame expected, Frame actual) => expected.Text.StartsWith("-NOPERM", StringComparison.Ordinal)
         && actual.Text.StartsWith("-ERR ", StringComparison.Ordinal) && SlotsOf(request).Length > 1;
 

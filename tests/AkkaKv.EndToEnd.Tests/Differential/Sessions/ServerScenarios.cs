@@ -28,7 +28,9 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionOptions options)
         "FUNCTION RESTORE nonsense", "CLIENT UNPAUSE", "CLIENT PAUSE 0 WRITE", "MIGRATE 127.0.0.1 1 {a}nothing 0 1",
     ];
 
-    /// <summary>Commands that the router of several shards refuses, because they are for a single server. Their arguments make them harmless if they get through.</summary>
+    /// <summary>
+    /// Commands that the router of several shards refuses, because they are for a single server. Their arguments make them harmless if they get through.
+    /// </summary>
     private static readonly string[] RefusedWithShards = ["REPLICAOF NO ONE", "SLAVEOF NO ONE", "FAILOVER ABORT", "SHUTDOWN ABORT", "PSYNC ? -1", "SYNC"];
 
     private static readonly CommandRow[] RowsWithArguments =

@@ -13,7 +13,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes the clauses of FT.AGGREGATE, one argument per line. A request is refused, or gets the same answer from the index and from merging its partial result. After a zero byte, pairs of a step and a byte corrupt that partial result, whose merge must then fail or give a complete reply.</summary>
+/// <summary>
+/// Fuzzes the clauses of FT.AGGREGATE, one argument per line. A request is refused, or gets the same answer from the index and from merging its partial result.
+/// After a zero byte, pairs of a step and a byte corrupt that partial result, whose merge must then fail or give a complete reply.
+/// </summary>
 internal sealed class AggregateTarget : IFuzzTarget
 {
     public const string TargetName = "aggregate";

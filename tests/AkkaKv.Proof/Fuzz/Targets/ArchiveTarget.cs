@@ -5,7 +5,9 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes the manifest of a backup archive, with a correct checksum. It is refused, or names only files in the archive and survives a round trip.</summary>
+/// <summary>
+/// Fuzzes the manifest of a backup archive, with a correct checksum. It is refused, or names only files in the archive and survives a round trip.
+/// </summary>
 internal sealed class ArchiveTarget : IFuzzTarget
 {
     public const string TargetName = "archive";

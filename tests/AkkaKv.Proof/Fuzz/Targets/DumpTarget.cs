@@ -4,7 +4,9 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes RESTORE payloads. Each is refused without side effects, or gives a value that can be used, survives DUMP and RESTORE, and frees all its memory.</summary>
+/// <summary>
+/// Fuzzes RESTORE payloads. Each is refused without side effects, or gives a value that can be used, survives DUMP and RESTORE, and frees all its memory.
+/// </summary>
 internal sealed class DumpTarget : IFuzzTarget
 {
     public const string TargetName = "dump";

@@ -5,7 +5,9 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes JSON paths. Each is refused with an error position, or gives matches that their reported locations lead back to, both by position and by name.</summary>
+/// <summary>
+/// Fuzzes JSON paths. Each is refused with an error position, or gives matches that their reported locations lead back to, both by position and by name.
+/// </summary>
 internal sealed class JsonPathTarget : IFuzzTarget
 {
     public const string TargetName = "jsonpath";

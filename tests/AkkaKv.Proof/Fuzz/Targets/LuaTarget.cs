@@ -4,7 +4,9 @@ using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes the Lua sandbox. Each script must finish or be stopped, stay within its memory limit, crash nothing, and leave the next script's globals unchanged.</summary>
+/// <summary>
+/// Fuzzes the Lua sandbox. Each script must finish or be stopped, stay within its memory limit, crash nothing, and leave the next script's globals unchanged.
+/// </summary>
 internal sealed class LuaTarget : IFuzzTarget, IScriptHost
 {
     public const string TargetName = "lua";

@@ -7,7 +7,10 @@ using AkkaKv.Search.Text;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes FT.SEARCH queries in both dialects. Each is refused, or parses to a tree with the invariants that matching relies on. It is also tokenised and stemmed as text.</summary>
+/// <summary>
+/// Fuzzes FT.SEARCH queries in both dialects. Each is refused, or parses to a tree with the invariants that matching relies on. It is also tokenised and
+/// stemmed as text.
+/// </summary>
 internal sealed class QueryTarget : IFuzzTarget
 {
     public const string TargetName = "query";

@@ -3,7 +3,9 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes the bytes that a master sends to a replica. However they are split, they must have the same effects, and the link must never get stuck.</summary>
+/// <summary>
+/// Fuzzes the bytes that a master sends to a replica. However they are split, they must have the same effects, and the link must never get stuck.
+/// </summary>
 internal sealed class ReplicationTarget : IFuzzTarget
 {
     public const string TargetName = "replication";

@@ -5,7 +5,9 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes the space-separated arguments of FT.CREATE and, after a line feed, of FT.ALTER. A schema is refused, or survives a round trip unchanged.</summary>
+/// <summary>
+/// Fuzzes the space-separated arguments of FT.CREATE and, after a line feed, of FT.ALTER. A schema is refused, or survives a round trip unchanged.
+/// </summary>
 internal sealed class SchemaTarget : IFuzzTarget
 {
     public const string TargetName = "schema";

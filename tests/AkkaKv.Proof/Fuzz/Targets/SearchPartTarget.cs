@@ -9,7 +9,9 @@ using AkkaKv.Search.Searching;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes the arguments of FT.SEARCH and, after a line feed, a shard's partial result. They are refused with an error, or merged into exactly one reply.</summary>
+/// <summary>
+/// Fuzzes the arguments of FT.SEARCH and, after a line feed, a shard's partial result. They are refused with an error, or merged into exactly one reply.
+/// </summary>
 internal sealed class SearchPartTarget : IFuzzTarget
 {
     public const string TargetName = "searchpart";

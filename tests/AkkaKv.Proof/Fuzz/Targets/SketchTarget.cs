@@ -6,7 +6,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes RESTORE payloads of count-min sketches, top-k lists and t-digests. Each is refused without side effects, or gives a usable value that stays byte-identical to a restored copy under the same changes.</summary>
+/// <summary>
+/// Fuzzes RESTORE payloads of count-min sketches, top-k lists and t-digests. Each is refused without side effects, or gives a usable value that stays
+/// byte-identical to a restored copy under the same changes.
+/// </summary>
 internal sealed class SketchTarget : IFuzzTarget
 {
     public const string TargetName = "sketch";

@@ -3,7 +3,10 @@ using AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes a VSIM filter and, after a line feed, an element's attributes. A filter is refused with an error position, or is never true together with its negation.</summary>
+/// <summary>
+/// Fuzzes a VSIM filter and, after a line feed, an element's attributes. A filter is refused with an error position, or is never true together with its
+/// negation.
+/// </summary>
 internal sealed class VectorFilterTarget : IFuzzTarget
 {
     public const string TargetName = "vectorfilter";

@@ -29,7 +29,8 @@ internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, 
             lost += account.LostAsAllowed;
             violations.AddRange(account.Violations);
         }
-        AddsCheckResult safe = AcknowledgedAddsChecker.Account(WorkloadPlan.SafeList, byKey[WorkloadPlan.SafeList], final.Collections[WorkloadPlan.SafeList], []);
+        AddsCheckResult safe = AcknowledgedAddsChecker.Account(
+            WorkloadPlan.SafeList, byKey[WorkloadPlan.SafeList], final.Collections[WorkloadPlan.SafeList], []);
         violations.AddRange(safe.Violations);
         foreach (string key in WorkloadPlan.Counters)
         {

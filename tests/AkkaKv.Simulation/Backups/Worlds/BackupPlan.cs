@@ -12,7 +12,9 @@ internal sealed record BackupPlan
 
     private const double Share = 0.2;
 
-    /// <summary>Separates the backup plan's random numbers from the simulation's own, so that a simulation without a backup tool does not depend on them.</summary>
+    /// <summary>
+    /// Separates the backup plan's random numbers from the simulation's own, so that a simulation without a backup tool does not depend on them.
+    /// </summary>
     private const ulong Stream = 0xBAC0_0000_0000_0000;
 
     public required string Job { get; init; }
@@ -46,7 +48,9 @@ internal sealed record BackupPlan
         .. HasPromotion ? (string[])["promotion"] : [],
     ];
 
-    /// <summary>Draws a backup plan; null if the simulation has no backup tool. Bulk traffic excludes one, since it would take too long to archive and replay.</summary>
+    /// <summary>
+    /// Draws a backup plan; null if the simulation has no backup tool. Bulk traffic excludes one, since it would take too long to archive and replay.
+    /// </summary>
     public static BackupPlan? Draw(ulong seed, ClusterOptions source)
     {
         var random = new SimulationRandom(seed ^ Stream);

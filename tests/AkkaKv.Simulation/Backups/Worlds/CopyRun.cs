@@ -110,7 +110,9 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         }
     }
 
-    /// <summary>Promotes the target cluster, whether or not the copy still runs. Without --force the target must have all data that the copy has reported.</summary>
+    /// <summary>
+    /// Promotes the target cluster, whether or not the copy still runs. Without --force the target must have all data that the copy has reported.
+    /// </summary>
     private void Promote()
     {
         var (startedAtMs, reportedMs) = (Source.Queue.NowMs, _progress.CompleteUntilMs!.Value);

@@ -15,7 +15,10 @@ internal sealed class KeyGroup : ICheckedKeys
     private readonly List<HistoryStep> _steps = [];
     private readonly Queue<RequestResult> _recent = new();
 
-    /// <summary>The possible states of the group's keys. Null as long as every outcome was known and every reply as expected: then the only state is the one in the reference engine.</summary>
+    /// <summary>
+    /// The possible states of the group's keys. Null as long as every outcome was known and every reply as expected: then the only state is the one in the
+    /// reference engine.
+    /// </summary>
     private PossibleStates? _states;
     private long _lastSeenMs;
     private int _unknown;

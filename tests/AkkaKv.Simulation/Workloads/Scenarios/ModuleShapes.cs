@@ -76,7 +76,9 @@ internal static class ModuleShapes
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
-    /// <summary>The reads that show the complete state of a key of a module type; null for other types. Queries only estimate, so DUMP shows the rest.</summary>
+    /// <summary>
+    /// The reads that show the complete state of a key of a module type; null for other types. Queries only estimate, so DUMP shows the rest.
+    /// </summary>
     public static Request[]? ReadsOf(string type, string key) => type switch
     {
         "json" => [Read("JSON.GET", key), Read("JSON.GET", key, "$.count", "$.records[?(@.hits > 0)].id")],

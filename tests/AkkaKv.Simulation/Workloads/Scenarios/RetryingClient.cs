@@ -38,7 +38,8 @@ internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine re
 
     private void Judge(RequestResult answer, Action<RequestResult> judged)
     {
-        if (answer is not { Outcome: RequestOutcome.Unknown, Reply: null } || _client.Link is not { WasClosedByServer: true } link || _witness is not { } witness
+        if (answer is not { Outcome: RequestOutcome.Unknown, Reply: null } || _client.Link is not { WasClosedByServer: true } link
+            || _witness is not { } witness
             || witness.Address != link.Address)
         {
             judged(answer);
@@ -49,7 +50,8 @@ internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine re
             if (witness.IsOpen)
             {
                 witness.Call(["PING"], context.Options.TimeoutMaxMs,
-                    reply => judged(reply is null ? answer : answer with { Outcome = RequestOutcome.Refused, Server = $"{link}, which lives and has hung up" }));
+                    reply => judged(
+                        reply is null ? answer : answer with { Outcome = RequestOutcome.Refused, Server = $"{link}, which lives and has hung up" }));
             }
             else
             {

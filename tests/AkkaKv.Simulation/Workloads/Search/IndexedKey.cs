@@ -20,7 +20,9 @@ internal sealed class IndexedKey(WorkloadContext context, string name)
 
     public void Add(DocumentVersion write) => _writes.Add(write);
 
-    /// <summary>The states that the key may have had during a search that ends now. A write with an unknown outcome may be executed at any later time.</summary>
+    /// <summary>
+    /// The states that the key may have had during a search that ends now. A write with an unknown outcome may be executed at any later time.
+    /// </summary>
     public KeyStates StatesSince(OrderedTimestamp began)
     {
         var settled = _writes.FindLast(write => write.Confirmed?.Order < began.Order && !context.MayHaveLostSince(write.Sent.Ms));

@@ -3,7 +3,9 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-/// <summary>An in-memory backup archive of chains and restore points that a test puts together. It hands out bytes in pieces that end inside of commands.</summary>
+/// <summary>
+/// An in-memory backup archive of chains and restore points that a test puts together. It hands out bytes in pieces that end inside of commands.
+/// </summary>
 internal sealed class MemoryArchive : IArchiveReader
 {
     private const int PieceBytes = 997;

@@ -131,7 +131,9 @@ public sealed class GroupSnapshotTests
             _dump = new StoreDump(_snapshot, _output, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
         }
 
-        /// <summary>Writes the snapshot's next piece, and after the last one compares it with the expected content. Returns false while there is more to write.</summary>
+        /// <summary>
+        /// Writes the snapshot's next piece, and after the last one compares it with the expected content. Returns false while there is more to write.
+        /// </summary>
         public bool IsEqualAtItsEnd()
         {
             if (!_dump.Continue(1))

@@ -283,7 +283,10 @@ internal sealed class ModelledSets : IDisposable
         };
     }
 
-    /// <summary>Whether all members of a set are integers. Only a few are examined: the non-integers that <see cref="RandomMember"/> draws sort first, last, or begin with a zero.</summary>
+    /// <summary>
+    /// Whether all members of a set are integers. Only a few are examined: the non-integers that <see cref="RandomMember"/> draws sort first, last, or begin
+    /// with a zero.
+    /// </summary>
     private static bool AreIntegers(SortedSet<string> members) =>
         members.Count == 0 || (IsInteger(members.Min!) && IsInteger(members.Max!) && members.GetViewBetween("00", "0:").Min is null);
 

@@ -84,7 +84,9 @@ internal sealed class SampleVectorSet : IDisposable
             }
         }
 
-        return graph->Count == 0 ? 0 : GraphSearch.Current.InLayer(graph, graph->Entry, graph->Entry, 0, graph->Count, default(AcceptAllNodesFilter), long.MaxValue).Length;
+        return graph->Count == 0
+            ? 0
+            : GraphSearch.Current.InLayer(graph, graph->Entry, graph->Entry, 0, graph->Count, default(AcceptAllNodesFilter), long.MaxValue).Length;
     }
 
     public void Dispose() => Store.Dispose();

@@ -69,7 +69,8 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
                 string[] command = ArgumentsOf(entry.GetProperty("command"));
                 RecordedReply expected = entry.TryGetProperty("reply", out JsonElement reply) ? RecordedReply.Of(reply) : RecordedReply.Error("");
                 RecordedReply actual = Ask(command);
-                outcomes.Add(new ReplyComparisonResult(data, command, expected, actual, RecordedReplyComparison.FindDifference(command, expected, actual, Ask)));
+                outcomes.Add(
+                    new ReplyComparisonResult(data, command, expected, actual, RecordedReplyComparison.FindDifference(command, expected, actual, Ask)));
             }
         }
         finally

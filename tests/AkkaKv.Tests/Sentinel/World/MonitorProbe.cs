@@ -10,7 +10,8 @@ internal sealed class MonitorProbe
     private readonly SentinelOutbox _outbox = new();
 
     public MonitorProbe(
-        int quorum = 1, DeclaredVoters? voters = null, MasterState? restored = null, long downAfterMs = 1000, bool areFound = false, IProcessLivenessBeacons? beacons = null)
+        int quorum = 1, DeclaredVoters? voters = null, MasterState? restored = null, long downAfterMs = 1000, bool areFound = false,
+        IProcessLivenessBeacons? beacons = null)
     {
         Monitor = new MasterMonitor(
             new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)),

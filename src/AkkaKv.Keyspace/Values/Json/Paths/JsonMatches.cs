@@ -60,7 +60,9 @@ public sealed class JsonMatches
         return order;
     }
 
-    /// <summary>The indexes of the path's matches in the order of <see cref="InEditOrder"/>, without duplicates and without matches nested inside another.</summary>
+    /// <summary>
+    /// The indexes of the path's matches in the order of <see cref="InEditOrder"/>, without duplicates and without matches nested inside another.
+    /// </summary>
     public Span<int> OutermostInEditOrder()
     {
         Span<int> order = InEditOrder();

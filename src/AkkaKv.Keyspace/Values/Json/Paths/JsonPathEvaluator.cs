@@ -71,7 +71,9 @@ public sealed class JsonPathEvaluator
     /// <summary>Selects the parent of a definite path's target into <see cref="Matches"/>, with its location, if it exists.</summary>
     public void SelectParent(JsonPath path) => SelectDefinite(path, withLocations: true, isParent: true);
 
-    /// <summary>Charges a command's work on its path matches to the step budget. Returns false and sets <see cref="Failure"/> if the budget is exhausted.</summary>
+    /// <summary>
+    /// Charges a command's work on its path matches to the step budget. Returns false and sets <see cref="Failure"/> if the budget is exhausted.
+    /// </summary>
     public bool TrySpend(long steps) => _budget.TrySpend(steps);
 
     /// <summary>Releases the JSON path evaluator's oversized buffers.</summary>
@@ -85,7 +87,9 @@ public sealed class JsonPathEvaluator
         }
     }
 
-    /// <summary>Clamps a JSON path's array index; a negative index counts from the end. Unlike in RFC 9535, an index before the first element means the first.</summary>
+    /// <summary>
+    /// Clamps a JSON path's array index; a negative index counts from the end. Unlike in RFC 9535, an index before the first element means the first.
+    /// </summary>
     private static int ClampIndex(int index, int count) => index < 0 ? Math.Max(index + count, 0) : Math.Min(index, count);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -26,7 +26,10 @@ public static class JsonPathLimits
     /// <summary>The additional path evaluation steps allowed for each byte of the document's text.</summary>
     public const int StepsPerByte = 4;
 
-    /// <summary>The base limit on the size of a JSON path's matches, in accounting units called cells. A match costs <see cref="MatchCells"/>, plus one for each level of its location.</summary>
+    /// <summary>
+    /// The base limit on the size of a JSON path's matches, in accounting units called cells. A match costs <see cref="MatchCells"/>, plus one for each level
+    /// of its location.
+    /// </summary>
     public const long CellsBase = 1 << 20;
 
     /// <summary>How much the size limit on a path's matches grows for each byte of the document's text, in cells.</summary>

@@ -225,7 +225,9 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
         return hasStart ? TryReadUnion(ref step) : Fail(ExpectedSelector);
     }
 
-    /// <summary>Parses the rest of a JSON path union after its first name or index. RedisJSON has no unions that mix names and indexes, or contain slices.</summary>
+    /// <summary>
+    /// Parses the rest of a JSON path union after its first name or index. RedisJSON has no unions that mix names and indexes, or contain slices.
+    /// </summary>
     private bool TryReadUnion(ref int step)
     {
         int first = step;

@@ -6,7 +6,10 @@ namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 /// Runs the automaton of a pattern over a text, in all its possible states at once. A character visits each state once at most, and each visit is charged
 /// to the budget.
 /// </summary>
-/// <remarks>.NET's regular expression engines can only be stopped by a timeout, which would let servers decide differently. Even the engine without backtracking takes seconds for <c>(a{1,20}){20}b</c> in 600 characters.</remarks>
+/// <remarks>
+/// .NET's regular expression engines can only be stopped by a timeout, which would let servers decide differently. Even the engine without backtracking takes
+/// seconds for <c>(a{1,20}){20}b</c> in 600 characters.
+/// </remarks>
 internal sealed class PatternMatcher(PathBudget budget)
 {
     private int[] _pending = [];
