@@ -62,7 +62,7 @@ public sealed class ShardSettingsTests : IDisposable
     [Fact]
     public void Node_specific_settings_are_refused_through_a_router_with_the_address_of_the_node()
     {
-        Assert.Contains($"now {_routed.Session.LocalAddress}", _routed.Line("CONFIG SET replica-priority 0"));
+        Assert.Contains($"the current master is {_routed.Session.LocalAddress}", _routed.Line("CONFIG SET replica-priority 0"));
         Assert.Equal("OK", _node.Line("CONFIG SET replica-priority 0"));
     }
 
