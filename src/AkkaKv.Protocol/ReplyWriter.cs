@@ -39,10 +39,7 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// <summary>How many error replies were written since the count was last set to 0; muted ones are counted too.</summary>
     public int ErrorCount { get; set; }
 
-    /// <summary>
-    /// The first word of the last error reply: <c>WRONGTYPE</c>; <c>ERR</c> where it is the only one, or longer than 30 bytes, as in Redis. Empty before the
-    /// first error.
-    /// </summary>
+    /// <summary>The first word of the last error reply, such as <c>WRONGTYPE</c>. As in Redis, it is <c>ERR</c> if the error has only one word or that word is longer than 30 bytes. Empty before the first error.</summary>
     public ReadOnlySpan<byte> LastErrorCode => _lastErrorCode.AsSpan(0, _lastErrorCodeLength);
 
     /// <summary>Writes the reply <c>+OK</c>.</summary>

@@ -1,9 +1,6 @@
 namespace AkkaKv.Protocol;
 
-/// <summary>
-/// Puts a request together from single arguments, for requests that come from inside (a script's). It keeps its memory for the next request; what
-/// <see cref="Build"/> returned is valid until then.
-/// </summary>
+/// <summary>Builds a request from single arguments, for internal callers such as scripts. The memory is reused, so the result of <see cref="Build"/> is valid only until the next request is begun.</summary>
 public sealed class RequestBuilder
 {
     /// <summary>The size in bytes of the largest request buffer that is kept for reuse.</summary>

@@ -201,7 +201,7 @@ public sealed class RequestParser
 
             if (length > RequestLimits.UnauthenticatedBulkMax && Unauthenticated)
             {
-                // After a login the request goes on at this argument, so the earlier ones must not be read twice.
+                // After the client authenticates, parsing resumes at this argument, so the earlier arguments must not be read twice.
                 Suspend(batch, firstRange, itemStart - start, position - itemStart);
                 return Fail("unauthenticated bulk length", isOfUnauthenticated: true);
             }

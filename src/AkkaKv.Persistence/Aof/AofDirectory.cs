@@ -3,13 +3,13 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>Where the commands go that are executed while a new base is written.</summary>
+/// <summary>Where commands are logged while a rewrite of the append-only file writes the new base file.</summary>
 public enum RewriteKind
 {
     /// <summary>Commands executed during the rewrite go to an increment that is in the manifest.</summary>
     Continued,
 
-    /// <summary>Commands executed during the rewrite go to a file that is in no manifest yet, because the existing files belong to another history.</summary>
+    /// <summary>Commands executed during the rewrite go to a file that is in no manifest yet, because the existing files do not lead to the current data.</summary>
     Fresh,
 
     /// <summary>Commands executed during the rewrite are not logged, because <c>appendonly</c> is off.</summary>
@@ -101,10 +101,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>
-    /// Begins a new increment for the stream that has been writing the last one. On failure the last increment stays the last. On a slow disk a stream may get
-    /// here after it has ended and another base has begun. This then fails, because its commands must not follow that base.
-    /// </summary>
+    /// <summary>Begins a new increment file for the command log that has been writing the last one. On failure the last increment does not change. On a slow disk, this call may arrive after that log was closed and a new base file was begun. The call then fails, because the old log's commands must not follow the new base.</summary>
     /// <param name="last">The increment file that the caller has been appending to.</param>
     /// <exception cref="IOException">The disk is full or broken, or <paramref name="last"/> is no longer the manifest's last increment.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
@@ -121,7 +118,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>A file for the commands that follow a base which is still to be written; <see cref="Complete"/> makes both part of the manifest.</summary>
+    /// <summary>Creates an increment file for the commands that follow a base file which is not written yet. <see cref="Complete"/> adds both files to the manifest.</summary>
     /// <exception cref="IOException">The disk is full, or broken.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public IAofFile BeginFresh()
@@ -136,7 +133,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     /// <summary>Deletes the file of <see cref="BeginFresh"/>, because its base will not be written.</summary>
     public void DropFresh() => DurableFiles.TryDelete(disk, PathOf(Names.TemporaryIncrement));
 
-    /// <summary>The file for the next base. When it is committed, <see cref="Complete"/> has been called.</summary>
+    /// <summary>Returns the next base file of the append-only file. Committing it calls <see cref="Complete"/>.</summary>
     public RdbFile NextBase(RewriteKind kind) => new(
         disk,
         DirectoryPath,

@@ -18,13 +18,13 @@ public sealed class AofFileNames(string baseName)
     /// <summary>The name of the single append-only file that Redis used before version 7.</summary>
     public string Single => baseName;
 
-    /// <summary>The name of a base, which is an RDB snapshot.</summary>
+    /// <summary>The name of a base file, which is an RDB snapshot.</summary>
     public string Base(long sequence) => string.Create(CultureInfo.InvariantCulture, $"{baseName}.{sequence}.base.rdb");
 
-    /// <summary>The name of an increment, which holds commands.</summary>
+    /// <summary>The name of an increment file, which holds logged commands.</summary>
     public string Increment(long sequence) => string.Create(CultureInfo.InvariantCulture, $"{baseName}.{sequence}.incr.aof");
 
-    /// <summary>The name of an increment whose base is not written yet.</summary>
+    /// <summary>The name of an increment file whose base file is not written yet.</summary>
     public string TemporaryIncrement => $"{TemporaryPrefix}{baseName}.incr";
 
     /// <summary>Whether the name is that of an unfinished file, which can be deleted.</summary>
@@ -32,6 +32,6 @@ public sealed class AofFileNames(string baseName)
         name.StartsWith(TemporaryPrefix + baseName + ".", StringComparison.Ordinal)
         || (name.StartsWith(baseName + ".", StringComparison.Ordinal) && name.EndsWith(UnfinishedBaseSuffix, StringComparison.Ordinal));
 
-    /// <summary>The suffix of a base's name until the base is complete.</summary>
+    /// <summary>The name suffix that a base file has until it is complete.</summary>
     public const string UnfinishedBaseSuffix = ".new";
 }

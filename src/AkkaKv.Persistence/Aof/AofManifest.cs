@@ -57,10 +57,7 @@ public sealed record AofManifest
     /// <summary>Returns a manifest with a new base and no increment. All existing files become history.</summary>
     public AofManifest WithBaseOnly(AofFileNames names) => WithBase(names, []);
 
-    /// <summary>
-    /// The manifest after a failed change to <paramref name="failed"/> that may have reached the disk. Files that only the failed manifest names become
-    /// history, and its sequence numbers are not reused.
-    /// </summary>
+    /// <summary>Returns the manifest to use after writing <paramref name="failed"/> has failed but may have reached the disk. Files that only the failed manifest lists are marked obsolete, and its sequence numbers are not reused.</summary>
     public AofManifest Abandoning(AofManifest failed) => this with
     {
         History = [.. History, .. failed.Loaded.Except(Loaded).Select(file => file with { Kind = AofFileKind.History })],
@@ -71,7 +68,7 @@ public sealed record AofManifest
     /// <summary>Returns a copy of the manifest without its obsolete (history) files.</summary>
     public AofManifest WithoutHistory() => this with { History = [] };
 
-    /// <summary>The manifest of the one file that Redis before 7 wrote, which becomes the base under its old name.</summary>
+    /// <summary>Creates the manifest for the single append-only file of a Redis before version 7. That file keeps its name and becomes the base file.</summary>
     public static AofManifest OfSingleFile(AofFileNames names) =>
         new() { Base = new AofFileInfo(names.Single, 1, AofFileKind.Base), LastBaseSequence = 1 };
 

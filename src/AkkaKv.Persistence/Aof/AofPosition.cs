@@ -3,10 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>
-/// The replication position of the data at a point in the append-only file. It is stored as a line that begins with #, which other servers skip. With a quorum
-/// each turn of the keyspace ends with one, so that a killed node knows its offset after the restart.
-/// </summary>
+/// <summary>The replication position of the data, stored in the append-only file as a line that begins with #, which other servers skip. In a shard with a quorum, such a line follows each batch of commands, so that a killed node knows its offset after the restart.</summary>
 /// <param name="History">The replication id, 40 hexadecimal digits.</param>
 /// <param name="Offset">The replication offset.</param>
 /// <param name="Database">The database that the replication stream has selected.</param>

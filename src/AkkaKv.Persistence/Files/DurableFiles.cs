@@ -86,12 +86,12 @@ public static class DurableFiles
     /// <summary>Replaces a small file atomically. Only its owner may read it, because it can hold passwords.</summary>
     public static void Write(IDisk disk, string path, ReadOnlySpan<byte> bytes) => Write(disk, path, path + ".new", bytes, OwnerOnly);
 
-    /// <summary>Replaces a file of the user's atomically. It keeps its permissions, and a symbolic link to it stays a link.</summary>
+    /// <summary>Atomically replaces a file that the user supplied. The file keeps its permissions, and a symbolic link to it stays a link.</summary>
     public static void Rewrite(IDisk disk, string path, ReadOnlySpan<byte> bytes)
     {
         var target = disk.FileExists(path) ? disk.ResolveLinks(path) : path;
 
-        // Several processes may share a file of the user's.
+        // The temporary name has the process id, because several processes may share the user's file.
         Write(disk, target, $"{target}.{disk.ProcessId}.new", bytes, disk.GetStatus(target)?.Permissions ?? OwnerOnly);
     }
 
@@ -126,7 +126,7 @@ public static class DurableFiles
         }
         catch (UnauthorizedAccessException)
         {
-            // A user may be allowed only to pass through a directory. Then no process of that user has completed a change in it.
+            // Ignore a directory that this user may traverse but not read: no process of this user can have completed a change in it.
         }
     }
 

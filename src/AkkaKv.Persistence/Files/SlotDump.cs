@@ -7,10 +7,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Files;
 
-/// <summary>
-/// Writes selected keys of a snapshot, piece by piece, as commands that recreate them on another server. Like <see cref="SnapshotDump"/> it is used on the
-/// keyspace's turn, and requests are executed between two pieces.
-/// </summary>
+/// <summary>Writes selected keys of a snapshot, in chunks, as commands that recreate them on another server. Like <see cref="SnapshotDump"/> it runs on the keyspace thread, and requests are executed between chunks.</summary>
 /// <param name="snapshot">A point-in-time snapshot of all keys.</param>
 /// <param name="isWanted">Selects the keys to write.</param>
 /// <param name="nowMs">The time in Unix milliseconds. Keys that had expired by then are left out.</param>
@@ -42,7 +39,7 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     /// <summary>The number of commands written so far.</summary>
     public long CommandCount => _commands?.Count ?? 0;
 
-    /// <summary>Writes keys for about a millisecond and returns the piece, which may be empty.</summary>
+    /// <summary>Writes keys for about a millisecond and returns that chunk of commands, which may be empty.</summary>
     public OutputBuffer WritePiece()
     {
         _commands ??= new KeyCommandWriter(_output);

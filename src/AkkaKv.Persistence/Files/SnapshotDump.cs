@@ -6,10 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Files;
 
-/// <summary>
-/// An RDB, written piece by piece from a snapshot of the keyspace: for a full resynchronisation or for a file. It is used on the keyspace's turn;
-/// requests that arrive meanwhile are executed between two pieces.
-/// </summary>
+/// <summary>Writes a snapshot of the keyspace as an RDB, in chunks, for a full resynchronisation or for a file. It runs on the keyspace thread, and requests are executed between chunks.</summary>
 public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, RdbFormat format, IClock clock, IWorkers workers)
 {
     /// <summary>How long writing one piece of the RDB may block the keyspace; one very long value may take longer.</summary>
@@ -18,7 +15,7 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     /// <summary>A piece of the RDB ends early when it reaches this size.</summary>
     private const int PieceBytesMax = 1024 * 1024;
 
-    /// <summary>The number of bytes, or steps of an abandoned snapshot, between two checks of the clock.</summary>
+    /// <summary>The clock is checked after this many written bytes, or this many cleanup steps of an abandoned snapshot.</summary>
     private const int BytesPerClockCheck = 8 * 1024;
     private const int StepsPerClockCheck = 256;
 

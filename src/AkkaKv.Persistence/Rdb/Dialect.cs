@@ -79,7 +79,7 @@ public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
 {
     private const int ShownLengthMax = 128;
 
-    /// <summary>The command or option that a replica does not support, if that, and not the key's value, is the incompatibility.</summary>
+    /// <summary>The command or option that a replica does not support; null if the incompatibility is the key's value.</summary>
     public string? Form { get; init; }
 
     /// <summary>Names the incompatible key and says why it is incompatible, in one line of ASCII.</summary>
@@ -132,7 +132,7 @@ public static class Dialects
     /// <summary>The number of bytes that identify a DUMP payload's type: the type byte, and for a module type its 64-bit id.</summary>
     public const int PayloadHeadLength = 10;
 
-    /// <summary>Whether a server of this dialect can hold a value with the feature.</summary>
+    /// <summary>Whether this kind of server can hold a value with the feature.</summary>
     public static bool Holds(this Dialect dialect, ValueFeature feature) => feature switch
     {
         ValueFeature.SearchIndex => dialect == Dialect.Current,
@@ -143,7 +143,7 @@ public static class Dialects
         _ => CoreHolds(dialect.Core(), feature),
     };
 
-    /// <summary>The corresponding dialect without modules.</summary>
+    /// <summary>The same kind of server, but without modules.</summary>
     public static Dialect Core(this Dialect dialect) => dialect switch
     {
         Dialect.CurrentWithoutModules or Dialect.CurrentWithoutSearch => Dialect.Current,
@@ -153,9 +153,7 @@ public static class Dialects
         _ => dialect,
     };
 
-    /// <summary>
-    /// The feature of a value that has this type in an RDB or a payload. The type alone does not tell a vector set from the values of other modules.
-    /// </summary>
+    /// <summary>The feature that a value of this RDB type needs. The type alone does not distinguish a vector set from the values of other modules.</summary>
     public static ValueFeature FeatureOf(byte rdbType) => rdbType switch
     {
         >= RdbValueType.HashMetadataOld and <= RdbValueType.HashListpackExpiry => ValueFeature.FieldExpiry,
@@ -164,19 +162,19 @@ public static class Dialects
         _ => ValueFeature.None,
     };
 
-    /// <summary>The feature of a payload, by its first <see cref="PayloadHeadLength"/> bytes.</summary>
+    /// <summary>The feature that a DUMP payload needs, judging by its first <see cref="PayloadHeadLength"/> bytes.</summary>
     public static ValueFeature FeatureOfPayload(ReadOnlySpan<byte> head) =>
         head is [RdbValueType.Module, _, .. { Length: sizeof(ulong) } id]
             && ValueTypes.FindModule(ModuleId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id)))?.Type == DataType.VectorSet
             ? ValueFeature.VectorSet
             : FeatureOf(head[0]);
 
-    /// <summary>Whether a server of this dialect reads a payload with these first <see cref="PayloadHeadLength"/> bytes.</summary>
+    /// <summary>Whether this kind of server can read a DUMP payload with these first <see cref="PayloadHeadLength"/> bytes.</summary>
     public static bool Reads(this Dialect dialect, ReadOnlySpan<byte> head) => dialect == Dialect.Valkey9
         ? head[0] is <= ExpiringHashWriter.ValkeyType and not RdbValueType.Module
         : dialect.Holds(FeatureOfPayload(head));
 
-    /// <summary>Whether a server of this dialect reads a payload with this version in its footer. After 11, Valkey continues with 80.</summary>
+    /// <summary>Whether this kind of server can read a DUMP payload with this RDB version in its footer. Valkey's version numbers jump from 11 to 80.</summary>
     public static bool ReadsVersion(this Dialect dialect, int rdbVersion) => dialect.Core() switch
     {
         Dialect.Redis70 => rdbVersion <= 10,

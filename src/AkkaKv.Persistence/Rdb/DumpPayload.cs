@@ -6,9 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// A value by itself, as DUMP gives it and RESTORE takes it: value type, value, format version (16 bits, little-endian), checksum of all that (64 bits).
-/// </summary>
+/// <summary>The serialized value that DUMP returns and RESTORE accepts: value type, value, format version (16 bits, little-endian), checksum of all that (64 bits).</summary>
 public static class DumpPayload
 {
     private const int FooterSize = sizeof(ushort) + sizeof(ulong);
@@ -31,7 +29,7 @@ public static class DumpPayload
         return buffer.WrittenMemory;
     }
 
-    /// <summary>Writes a hash whose fields expire as only Valkey 9 and we read it.</summary>
+    /// <summary>Creates the DUMP payload of a hash with expiring fields, in the format that only Valkey 9 and AkkaKv read.</summary>
     public static ReadOnlyMemory<byte> CreateHashForValkey(Entry entry)
     {
         var buffer = new ArrayBufferWriter<byte>();

@@ -3,10 +3,7 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Libraries of functions by themselves, as FUNCTION DUMP gives them and FUNCTION RESTORE takes them: their records as in a file, format version (16 bits,
-/// little-endian), checksum of all that (64 bits).
-/// </summary>
+/// <summary>The serialized function libraries that FUNCTION DUMP returns and FUNCTION RESTORE accepts: their RDB records, format version (16 bits, little-endian), checksum of all that (64 bits).</summary>
 public static class FunctionPayload
 {
     private const int FooterSize = sizeof(ushort) + sizeof(ulong);

@@ -104,7 +104,7 @@ public interface IRdbValueSink
     /// <summary>An idempotent id of a producer, and the entry that was added with it. A producer's oldest id comes first.</summary>
     void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId);
 
-    /// <summary>How many idempotent ids were ever recorded, and how many retries recognized; comes after the ids.</summary>
+    /// <summary>Receives the stream's total counts of idempotent ids recorded and of duplicates detected. Called after the ids.</summary>
     void OnStreamIdempotencyCounters(ulong added, ulong duplicates);
 
     /// <summary>Ends the list, set, hash, sorted set or stream being read.</summary>

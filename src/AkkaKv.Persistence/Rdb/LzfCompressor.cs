@@ -2,10 +2,7 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Compressor of the LZF format (see <see cref="Lzf"/>): looks three bytes ahead in a table of where those were seen last, and takes the longest copy that
-/// begins there. It keeps its table between uses.
-/// </summary>
+/// <summary>Compresses in the LZF format (see <see cref="Lzf"/>). It looks up where the next three bytes last occurred in a hash table, and encodes the longest match from there. The table is kept between calls.</summary>
 internal sealed class LzfCompressor
 {
     private const int TableBits = 14;

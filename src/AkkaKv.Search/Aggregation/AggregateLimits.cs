@@ -3,7 +3,7 @@ namespace AkkaKv.Search.Aggregation;
 /// <summary>The limits of FT.AGGREGATE beside those of its expressions.</summary>
 internal static class AggregateLimits
 {
-    /// <summary>The most memory for one query's rows, groups and reducers; also the limit of its reply or of one shard's part.</summary>
+    /// <summary>The memory limit for one query's rows, groups and reducers. It also limits the query's reply, and one shard's partial result.</summary>
     public const long QueryBytesMax = 256 * 1024 * 1024;
 
     /// <summary>The maximum size of one row, which is copied in one step.</summary>

@@ -11,9 +11,7 @@ namespace AkkaKv.Search.Aggregation;
 /// <param name="pipeline">The pipeline that produced the rows.</param>
 /// <param name="rows">The finished rows in reply order.</param>
 /// <param name="total">The number of results before any LIMIT.</param>
-/// <param name="isCounted">
-/// Whether Redis knows the total when it starts its reply. If it streams the rows instead, it reports those it has seen: in RESP2 only the first.
-/// </param>
+/// <param name="isCounted">Whether Redis would know the total before replying to this pipeline. If not, Redis streams the rows and reports how many it has seen so far, which in RESP2 is only the first row.</param>
 internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long total, bool isCounted)
 {
     private const int ValueUnits = 4;

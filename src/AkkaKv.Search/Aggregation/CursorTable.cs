@@ -40,10 +40,7 @@ public sealed class CursorTable(ulong randomSeed)
     /// <summary>The number of an index's open cursors.</summary>
     public int CountOf(string indexName) => _open.Values.Count(cursor => cursor.Options.IndexName == indexName);
 
-    /// <summary>
-    /// FT.CURSOR READ. The steps write the reply. If they are given up after the first, the cursor is closed, so no batch is skipped in
-    /// silence.
-    /// </summary>
+    /// <summary>Executes FT.CURSOR READ; the returned iterator writes the reply. If the iterator is abandoned after its first step, the cursor is closed, so that no batch is silently skipped.</summary>
     /// <param name="arguments">The arguments of FT.CURSOR READ. The returned steps keep no reference to them.</param>
     /// <param name="indexName">The name of the request's index, not an alias.</param>
     /// <param name="user">The client's user. Only the one that has opened a cursor finds it.</param>
@@ -145,7 +142,7 @@ public sealed class CursorTable(ulong randomSeed)
     {
         Cursor cursor = Find(id, indexName, user) ?? throw new SearchException($"Cursor not found, id: {id}");
 
-        // The rows are claimed at once, so two clients that read at the same time get different ones.
+        // Advance the cursor before writing the rows, so that two clients reading at the same time get different rows.
         cursor.BatchSize = count > 0 ? count : cursor.BatchSize;
         int start = cursor.Position;
         int end = cursor.Position = (int)Math.Min((long)start + cursor.BatchSize, cursor.Result.Count);

@@ -17,9 +17,7 @@ namespace AkkaKv.Search.Documents;
 /// <param name="meter">The meter that is charged for each read; null if the caller counts the work.</param>
 internal sealed class DocumentReader(Database database, IndexDefinition definition, long nowMs, StepMeter? meter = null)
 {
-    /// <summary>
-    /// The bytes that may be read from one document. It is read in one step, so that its fields belong together, and this bounds that step.
-    /// </summary>
+    /// <summary>The maximum bytes read from one document. A document is read without yielding, so that its fields are consistent, and this limit bounds that time.</summary>
     public const int DocumentBytesMax = 64 * 1024 * 1024;
 
     // The overhead counted for each value, so that the limit also bounds the number of fields.
@@ -68,7 +66,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
             return ReadHashField(source);
         }
 
-        // Printing counts too, or many paths that each select the whole document would be cheap.
+        // Charge the printed JSON to the byte limit too; otherwise many paths could each return the whole document at almost no charge.
         long bytesBefore = _bytesLeft;
         FieldValue value = ReadPath(source.Path);
         return !_hasBegunPaths || _paths!.TrySpend((bytesBefore - _bytesLeft) / PrintedBytesPerPathStep) ? value : throw TooManySteps();
@@ -157,7 +155,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
             return ValueOf(first);
         }
 
-        // In dialect 3, an array is sorted and computed with as its first element.
+        // In dialect 3, sorting and expressions use an array's first element.
         JsonValue compared = first.Kind == JsonKind.Array && first.ElementAt(0) is { Exists: true } element ? element : first;
         return ValueOf(compared) with { Printed = Print(first, matches, asArray: true) };
     }

@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Documents;
 
-/// <summary>Counts work instead of a clock, and says when an iterator has done enough for one step.</summary>
+/// <summary>Tells a long-running query when to yield. It counts units of work instead of reading a clock.</summary>
 internal sealed class StepMeter
 {
     // The work units in one step. A unit is about one comparison: some tens of nanoseconds.

@@ -9,7 +9,7 @@ internal sealed class RowEvaluation
     /// <summary>The bytes that all expressions may read and build for one row. A row is computed in one step, and this bounds that step.</summary>
     public const int RowWorkMaxBytes = 8 * 1024 * 1024;
 
-    /// <summary>The work of an operator or a call beside that of its texts, in bytes.</summary>
+    /// <summary>The fixed cost of an operator or function call, in bytes of work. The bytes of its strings are charged in addition.</summary>
     public const int OperationBytes = 32;
 
     private static readonly string TooMuchWork = $"The expressions read or build more than {RowWorkMaxBytes} bytes for one row";

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>The kinds of data that a record keeps for a field besides its terms, in stored order.</summary>
+/// <summary>The kinds of data that a document's index record keeps for a field besides its terms, in stored order.</summary>
 internal enum IndexedFieldDataKind
 {
     /// <summary>When the hash field expires.</summary>
@@ -17,25 +17,20 @@ internal enum IndexedFieldDataKind
     SortText,
 }
 
-/// <summary>The end offset of one part's data, which starts at the end of the previous part.</summary>
+/// <summary>The offset at which one item of field data ends in a document's index record. The item starts where the previous one ends.</summary>
 internal readonly record struct FieldDataEndOffset(int Key, int End)
 {
     public static int KeyOf(int field, IndexedFieldDataKind part) => (field * 3) + (int)part;
 }
 
-/// <summary>Summary figures of all terms in a record.</summary>
+/// <summary>Summary figures of all terms in an indexed document.</summary>
 /// <param name="Hash">A keyed hash of the texts and tags, which tells whether they have changed.</param>
 /// <param name="Length">The document's word count, each word counted with its field's weight.</param>
 /// <param name="FrequencyMax">The weighted count of the document's most frequent word or stem.</param>
 internal readonly record struct TermSummary(ulong Hash, int Length, int FrequencyMax);
 
-/// <summary>
-/// The forward index of one document: all that was indexed, in one block that never changes. It says which postings to remove after the key has changed,
-/// and a query tests a candidate against it alone.
-/// </summary>
-/// <remarks>
-/// The header is followed by the sorted term occurrences, the end offsets of the parts, and the parts' data. <c>default</c> is an empty record.
-/// </remarks>
+/// <summary>The forward index of one document: all its indexed data, in one immutable block. It tells which postings to remove after the key has changed, and a query needs nothing else to test the document.</summary>
+/// <remarks>The layout is: header, sorted term occurrences, end offsets of the field data items, field data. <c>default</c> is an empty record.</remarks>
 internal readonly unsafe struct DocumentRecord
 {
     private readonly DocumentRecordHeader* _head;

@@ -40,5 +40,5 @@ public sealed record IndexStatistics
     public IReadOnlyList<FieldFailures> Fields { get; init; } = [];
 }
 
-/// <summary>How often a field's value kept a key out of the index, and the reason and key of the last time.</summary>
+/// <summary>How often a field's value prevented a key from being indexed, with the reason and key of the last failure.</summary>
 public readonly record struct FieldFailures(long Count, string? LastError, string? LastErrorKey);

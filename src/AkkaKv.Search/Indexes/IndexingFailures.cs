@@ -2,9 +2,7 @@ using System.Text;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>
-/// Counts the keys that a field has kept out of the index, and remembers the last one. A failure allocates nothing, because every write may be one.
-/// </summary>
+/// <summary>Counts the keys that could not be indexed because of one field, and remembers the last of them. Recording a failure allocates nothing, because every write may fail to be indexed.</summary>
 internal sealed class IndexingFailures
 {
     /// <summary>The maximum stored length of a failure's reason or key; longer texts are truncated.</summary>

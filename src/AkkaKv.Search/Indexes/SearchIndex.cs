@@ -12,7 +12,7 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>The index of the keys in database 0 that a definition covers. All its growing data is in one heap, which is freed as a whole.</summary>
 public sealed class SearchIndex : IDisposable
 {
-    // A write retires one id at most, so freeing two keeps up without background work.
+    // Each write leaves at most one document id to be freed later, so freeing two per write keeps up without background work.
     private const int RetiredFreedPerWrite = 2;
     private const int RetiredFreedPerStep = 256;
 
@@ -175,7 +175,7 @@ public sealed class SearchIndex : IDisposable
 
     internal VectorIndex VectorsOf(VectorField field) => _vectors.First(vectors => vectors.Field.Number == field.Number);
 
-    /// <summary>Whether the fields of a hash that have expired, but are not removed yet, leave it empty or outside of the FILTER.</summary>
+    /// <summary>Whether a hash is empty, or fails the index's FILTER, once its expired but not yet removed fields are ignored.</summary>
     internal bool HasLapsed(int document, long nowMs)
     {
         Entry entry = Database.Find(Documents.KeyOf(document));

@@ -14,7 +14,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
     // The terms by name and id, each with the number of documents that contain it.
     private readonly NameTable<int> _names = new(heap, hasher);
 
-    // The blocks of words and tags in the order of their names, for patterns.
+    // The addresses of the word and tag entries, sorted by name, for pattern queries.
     private readonly OrderedTree<nint> _order = new(heap);
 
     public OrderedTree<ulong> Postings { get; } = new(heap);

@@ -46,7 +46,7 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
         return sources.Count == 1 ? sources[0] : new(sources.Sum(source => source.Count), sources.SelectMany(source => source.Documents));
     }
 
-    /// <summary>The candidate documents reported by a search that runs in steps.</summary>
+    /// <summary>Creates a candidate source from the documents that an incremental search reports.</summary>
     public static CandidateSource OfSearch(long count, Func<Action<int>, IEnumerable<WorkStep>> search) => new(count, ReadSearch(search));
 
     /// <summary>The batch length for reading index entries: one more than expected, so that the same read detects their end.</summary>

@@ -49,7 +49,7 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
                 return _last = token;
             }
 
-            // Finding out that a character means nothing costs as much as reading a token.
+            // Ignored characters are limited too, because skipping one costs as much as reading a token.
             if (++_ignored > QueryLimits.PartsMax)
             {
                 throw new SearchException($"Query has more than {QueryLimits.PartsMax} separators at offset {_position}");

@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Queries;
 
-/// <summary>The limits of a query. It is parsed in one step, so they bound that step, too.</summary>
+/// <summary>The size limits of a search query. A query is parsed without yielding, so they also bound how long parsing blocks other requests.</summary>
 internal static class QueryLimits
 {
     /// <summary>The maximum bytes of a query's text, plus each use of a parameter other than a vector.</summary>

@@ -41,7 +41,7 @@ internal sealed class QueryReader
     public static SearchException Error(string message, in QueryToken token) =>
         new($"{message} at offset {token.Offset} near {SearchErrors.Show(token.Text.Span)}");
 
-    /// <summary>The error for an unexpected next token. Like Redis, it quotes the last token that was more than a sign.</summary>
+    /// <summary>The error for an unexpected next token. Like Redis, it quotes the last token that was not punctuation.</summary>
     public SearchException SyntaxError(string message = "Syntax error") => Error(message, Next with { Text = _near });
 
     /// <summary>Reads the next token.</summary>
@@ -59,10 +59,10 @@ internal sealed class QueryReader
     /// <summary>Reads the next token, which must be a value.</summary>
     public QueryToken TakeValue() => IsAtValue ? Take() : throw SyntaxError();
 
-    /// <summary>Reads the next token if it is this sign.</summary>
+    /// <summary>Reads the next token if it is this punctuation character.</summary>
     public bool Accept(char sign) => Next.Sign == sign && Take().Sign == sign;
 
-    /// <summary>Reads the next token, which must be this sign.</summary>
+    /// <summary>Reads the next token, which must be this punctuation character.</summary>
     public void Expect(char sign)
     {
         if (!Accept(sign))

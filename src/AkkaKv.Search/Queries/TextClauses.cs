@@ -76,7 +76,7 @@ internal sealed class TextClauses
         return token.Kind == TokenKind.Quoted && !token.Text.IsEmpty ? Phrase(fields, Counted(token.Text.Span)) : Word(fields, token);
     }
 
-    // In dialect 1, words in a row are one operand: "a b | c d" is a union of two pairs. A stop word ends the row.
+    // In dialect 1, consecutive words are one operand: "a b | c d" is a union of two pairs. A stop word ends the operand.
     private QueryNode? ReadWords(UInt128? fields)
     {
         List<QueryNode> words = [];

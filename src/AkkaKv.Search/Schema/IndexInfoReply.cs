@@ -65,7 +65,7 @@ public static class IndexInfoReply
             ("field statistics", index.Fields.Select(field => Statistics(field, figures)).ToArray()),
         ]));
 
-    // Redis names the default language only if it is not English, and Redis OM takes an index that names it for outdated.
+    // Omit the default language, as Redis does for English: Redis OM would otherwise consider the index outdated.
     private static IndexInfoMap Describe(IndexDefinition index) => new(
     [
         ("key_type", SchemaNames.Of(index.On)),

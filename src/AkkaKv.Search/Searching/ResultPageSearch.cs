@@ -61,7 +61,7 @@ internal sealed class ResultPageSearch
                 yield return step;
             }
 
-            // KNN ends at k, so further documents may match although none was seen.
+            // KNN returns at most k documents, so when it has returned k, more may match.
             bool hasMore = Total > offset + Rows.Count || (Total < matches && matches == _plan.Query.Nearest?.Count);
             if (Rows.Count == count || !hasMore)
             {
@@ -105,7 +105,7 @@ internal sealed class ResultPageSearch
         long bytes = 0;
         bool hasChanges = false;
 
-        // A row that has fallen back in the order may now belong behind the page, so one more candidate competes with it.
+        // A changed row that now sorts later may no longer belong on the page, so one more candidate is loaded to compete with it.
         int fallen = 0;
         while (Rows.Count - fallen < count && candidates.TryPop(out SearchCandidate candidate))
         {

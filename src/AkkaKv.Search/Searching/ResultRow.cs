@@ -23,7 +23,7 @@ internal readonly ref struct ResultSortKey
 /// <summary>One document of an FT.SEARCH result.</summary>
 internal sealed class ResultRow
 {
-    // The overhead of a row beyond its key, sort value and fields, in a reply or a part.
+    // The bytes that a row takes in a reply or a shard's partial result, besides its key, sort value and fields.
     private const int OverheadBytes = 48;
 
     public required ReadOnlyMemory<byte> Key { get; init; }

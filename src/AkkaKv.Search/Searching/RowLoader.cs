@@ -103,7 +103,7 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
             }
             else if (same >= 0 && plan.SortBy?.Source is { } sorted && name.AsSpan().SequenceEqual(sorted.Identifier))
             {
-                // A whole hash is returned as it is stored, also the number that it is sorted by.
+                // When the whole hash is returned, every field keeps its stored text, including a numeric SORTBY field.
                 _fields[same] = (name, value);
             }
         }

@@ -63,7 +63,7 @@ internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bo
         }
     }
 
-    /// <summary>Every node counts for the walk, whatever the filter says: the range alone decides how far it goes.</summary>
+    /// <summary>The graph traversal includes nodes that the filter rejects: only the radius decides how far it goes.</summary>
     public unsafe int LabelOf(GraphRoot* graph, GraphNode* node, float distance)
     {
         if (distance <= (float)_radius && !_isStopped)

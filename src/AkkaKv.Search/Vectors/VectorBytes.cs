@@ -69,9 +69,7 @@ internal static class VectorBytes
         return count == components.Length;
     }
 
-    /// <summary>
-    /// The length is rounded to <typeparamref name="TLength"/> before the division, which shows in the distances of Redis. A vector of zeros stays as it is.
-    /// </summary>
+    /// <summary>Normalizes a vector. Its length is rounded to <typeparamref name="TLength"/> before the division, so that distances equal those of Redis. A vector of zeros is unchanged.</summary>
     private static void Normalize<T, TLength>(Span<T> components)
         where T : INumber<T>
         where TLength : INumber<TLength>

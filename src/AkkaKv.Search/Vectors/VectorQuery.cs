@@ -71,10 +71,7 @@ internal sealed unsafe class VectorQuery
         }
     }
 
-    /// <summary>
-    /// Walks through the graph. Afterwards the walk has <paramref name="ef"/> nodes, or else all documents must be compared: the graph did not lead to enough
-    /// of them, or the walk has given up because few nodes pass its filter or many are in its range.
-    /// </summary>
+    /// <summary>Traverses the HNSW graph. If it finds fewer than <paramref name="ef"/> nodes, the caller must compare all documents instead. That happens if too few nodes are reachable, or if the traversal gave up because few nodes pass the filter or too many are within the radius.</summary>
     public IEnumerable<WorkStep> Walk(IncrementalGraphSearch walk, int ef, float radius, INodeLabels labels)
     {
         const long comparisonsPerKeptNodeMax = 32;

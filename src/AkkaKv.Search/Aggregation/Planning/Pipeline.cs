@@ -29,7 +29,7 @@ internal sealed record Pipeline(PipelineStage[] Stages, LoadStep[] LateLoads, Pi
     public const int FirstColumn = 2;
 }
 
-/// <summary>A property in the reply. One without a name is the list of names and values that <c>LOAD *</c> has read.</summary>
+/// <summary>A property in the FT.AGGREGATE reply. If it has no name, its column holds all the names and values that <c>LOAD *</c> has read.</summary>
 internal sealed record PipelineOutput(byte[]? Name, int Column);
 
 /// <summary>A pipeline stage: the steps applied to each row of <paramref name="Width"/> columns, and the operation that collects the rows.</summary>
@@ -50,10 +50,10 @@ internal abstract record LoadStep(int Column) : RowStep;
 /// <summary>A pipeline step that loads one hash field or JSON path.</summary>
 /// <param name="Column">The column that receives the loaded value.</param>
 /// <param name="Source">The document field or path to load.</param>
-/// <param name="IsSortValue">Whether the value is that which a SORTABLE field is sorted by, as in Redis when no LOAD names the field.</param>
+/// <param name="IsSortValue">Whether to load the normalized sort value of a SORTABLE field, as Redis does when no LOAD names the field.</param>
 internal sealed record LoadFieldStep(int Column, FieldSource Source, bool IsSortValue) : LoadStep(Column);
 
-/// <summary><c>LOAD *</c>, without the fields whose names other properties of the reply have.</summary>
+/// <summary>A pipeline step for <c>LOAD *</c>. It omits fields that have the same name as another property of the reply.</summary>
 internal sealed record LoadAllStep(int Column, HashSet<string> Excluded) : LoadStep(Column);
 
 /// <summary>The final operation of a stage, which collects its rows.</summary>

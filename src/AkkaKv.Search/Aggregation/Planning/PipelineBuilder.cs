@@ -8,10 +8,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Aggregation.Planning;
 
-/// <summary>
-/// Gives the properties of a request their columns, and cuts its clauses into stages. A field is loaded just before its first use, wherever its LOAD
-/// stands, so a row that a filter or a limit drops costs no more than is needed to drop it.
-/// </summary>
+/// <summary>Assigns columns to the properties of an FT.AGGREGATE request, and splits its clauses into stages. A field is loaded just before its first use, regardless of where LOAD appears, so nothing unnecessary is loaded for rows that a filter or a limit drops.</summary>
 internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDictionary<string, byte[]> parameters)
 {
     private const string ScoreName = "__score";
@@ -163,7 +160,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         _steps.Clear();
     }
 
-    /// <summary>The stages up to a GROUPBY share their columns, whose number is known only then.</summary>
+    /// <summary>The stages up to a GROUPBY share their columns, so their row width is known only when the last of them ends.</summary>
     private void SettleWidth()
     {
         for (; _stagesBeforeGroups < _stages.Count; _stagesBeforeGroups++)

@@ -18,7 +18,7 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, QueryBudget 
 
     public override void Import(in ReducerState state)
     {
-        // A group without a candidate has no rank.
+        // A state without a rank comes from a group that had no candidate row, and is ignored.
         if (state.Second.Kind == ValueKind.Missing || (_firsts[state.Group] is not null && Compare(state, StateOf(state.Group)) >= 0))
         {
             return;

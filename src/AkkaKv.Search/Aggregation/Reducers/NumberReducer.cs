@@ -14,7 +14,7 @@ internal enum NumericStatistic
     StandardDeviation,
 }
 
-/// <summary>COUNT, SUM, AVG, MIN, MAX and STDDEV. A value is merged as the state of one row; what is not a number is passed over.</summary>
+/// <summary>The COUNT, SUM, AVG, MIN, MAX and STDDEV reducers. Each value is merged like a partial result of one row. Non-numeric values are skipped.</summary>
 internal sealed class NumberReducer(NumericStatistic statistic, int column, QueryBudget budget) : Reducer(column)
 {
     // The state of each group. Level is the sum, the extreme or the mean; Squares is the sum of squared differences from the mean.

@@ -138,7 +138,7 @@ internal sealed class Grouper(GroupStageTerminator grouping, QueryBudget budget)
         return group;
     }
 
-    /// <summary>Rows without the property, or with an empty list, are in the group of null.</summary>
+    /// <summary>Rows that lack the property, or have an empty list, are grouped under null.</summary>
     private void Restart(int place, Value[] row)
     {
         Value value = row[grouping.Columns[place]];

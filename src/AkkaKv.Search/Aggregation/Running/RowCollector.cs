@@ -3,7 +3,7 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>The runtime form of a stage's end. It collects rows, or the same stage's results from each shard, and then feeds rows to the next stage.</summary>
+/// <summary>Executes the sort or grouping that ends a pipeline stage. It collects rows, or each shard's results for that stage, and then passes rows to the next stage.</summary>
 internal abstract class RowCollector
 {
     /// <summary>The number of results before any LIMIT.</summary>
@@ -12,7 +12,7 @@ internal abstract class RowCollector
     /// <summary>The number of rows that the collector outputs, after <see cref="Finish"/>.</summary>
     public abstract int Count { get; }
 
-    /// <summary>Counts a row. If this returns true, <see cref="Add"/> must follow, with the late loads done.</summary>
+    /// <summary>Counts a row. If this returns true, the caller must load the row's deferred fields and then call <see cref="Add"/>.</summary>
     public virtual bool Offer(Value[] row) => true;
 
     /// <summary>Adds the current row, whose bytes are overwritten after the call.</summary>

@@ -86,7 +86,7 @@ internal sealed class RowSorter : RowCollector
             }
         }
 
-        // A cursor may keep this object for minutes, and only the rows are counted for it.
+        // Reset the scratch buffer: a cursor may keep this object for minutes, and its memory limit counts only the rows.
         _encoded.Reset();
         Array.Clear(_scratch);
         _best?.Clear();

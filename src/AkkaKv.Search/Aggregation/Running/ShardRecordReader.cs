@@ -6,10 +6,7 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>
-/// Reads what <see cref="ShardRecordWriter"/> has written. The checksums find accidents; records are checked all the same, since a client can
-/// send parts too.
-/// </summary>
+/// <summary>Reads a shard's partial aggregation result, as written by <see cref="ShardRecordWriter"/>. The checksums detect only accidental damage. Records are validated too, because a client could also send such data.</summary>
 internal static class ShardRecordReader
 {
     private const int BlockBytesMax = 2 * AggregateLimits.RowBytesMax;

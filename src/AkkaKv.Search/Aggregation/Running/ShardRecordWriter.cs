@@ -6,10 +6,7 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>
-/// Writes a shard's part: blocks of whole records, and an empty block at the end. Each block has its length and a checksum, which also covers the blocks
-/// before it and the shape of the stage.
-/// </summary>
+/// <summary>Writes a shard's partial aggregation result: blocks of whole records, then an empty block. Each block has its length and a checksum, which also covers the earlier blocks and the pipeline's fingerprint.</summary>
 internal sealed class ShardRecordWriter(IBufferWriter<byte> output, ulong shape, StepMeter meter)
 {
     public const int HeaderBytes = sizeof(int) + sizeof(ulong);

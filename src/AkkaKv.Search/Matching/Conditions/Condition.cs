@@ -72,7 +72,7 @@ internal abstract class Condition(MatchContext context, double weight)
     {
     }
 
-    /// <summary>Calls <paramref name="visit"/> with the id of each term whose rarity can affect a score.</summary>
+    /// <summary>Calls <paramref name="visit"/> with the id of each term whose inverse document frequency can affect a score.</summary>
     public virtual IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit) => [];
 
     /// <summary>

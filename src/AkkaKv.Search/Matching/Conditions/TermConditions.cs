@@ -86,10 +86,7 @@ internal sealed class MissingFieldCondition(MatchContext context, MissingFieldNo
     }
 }
 
-/// <summary>
-/// The document has a term that a pattern selects. The test compares the document's own terms with the pattern, so it needs no expansion: that only serves to
-/// find candidates, and is given up if there is a cheaper way.
-/// </summary>
+/// <summary>A query condition that a document contains a term matching a pattern. The test compares the document's own terms with the pattern. Expanding the pattern to all matching terms serves only to find candidates, and is abandoned if there is a cheaper way.</summary>
 internal abstract class PatternCondition(MatchContext context, double weight, TermExpansion expansion) : Condition(context, weight)
 {
     /// <summary>The most terms that a pattern is expanded to. If it selects more, all documents are tested.</summary>
@@ -164,7 +161,7 @@ internal sealed class WordPatternCondition(MatchContext context, WordNode node)
             _scores.Add(Context.ScoreOfWord(1, Context.Scoring.RarityOf(TermOccurrence.TermOf(occurrences[0])), occurrences));
         }
 
-        // The order of terms differs between servers, and would show in the last digit of the sum.
+        // Sort before summing: the order of terms differs between servers, and would change the last digit of the sum.
         Context.Spend(8L * _scores.Count);
         _scores.Sort();
         double sum = 0;
