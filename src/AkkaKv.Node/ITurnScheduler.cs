@@ -1,6 +1,6 @@
 namespace AkkaKv.Node;
 
-/// <summary>Runs work in a later turn of the owning actor, so that the work needs no locks. Work is dropped when the actor stops or restarts.</summary>
+/// <summary>Runs work later as a message of the owning actor, so that the work needs no locks. Work is dropped when the actor stops or restarts.</summary>
 public interface ITurnScheduler
 {
     /// <summary>Runs the work after the messages already in the actor's mailbox. Safe from any thread, unlike the other members.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Platform;
 
-/// <summary>Lets a thread that other work waits for opt out of running actors. An idle actor normally runs on the thread that sends it a message.</summary>
+/// <summary>Lets a latency-critical thread opt out of running actors. An idle actor normally runs on the thread that sends it a message.</summary>
 public static class InlineActorPolicy
 {
     [ThreadStatic]

@@ -29,10 +29,10 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// </summary>
     public long? ViewDigest { get; init; }
 
-    /// <summary>The cluster id that the node claims; see <see cref="ClusterIds"/>. Empty from routers and earlier versions.</summary>
+    /// <summary>The cluster id that the node reports as its own; see <see cref="ClusterIds"/>. Empty from routers and earlier versions.</summary>
     public string ClusterId { get; init; } = "";
 
-    /// <summary>A data node's record of the slot map; null from other roles and from earlier versions.</summary>
+    /// <summary>Describes the slot map that a data node has saved; null from other roles and from earlier versions.</summary>
     public ClusterHistoryEvidence? Witness { get; init; }
 
     /// <summary>

@@ -41,7 +41,7 @@ internal static class RejoinPolicy
             return own.MemberCount == 1 && answers >= (other.MemberCount > 1 ? AnswersMin : AnswersInDoubt);
         }
 
-        // A removed node that has not noticed yet still counts all sentinels.
+        // A node that has not noticed its removal yet still includes all sentinels in its cluster's rank.
         return own.IsBelow(rank) && answers >= (own.SentinelCount < rank.SentinelCount || own.MemberCount == 1 ? AnswersMin : AnswersInDoubt);
     }
 }

@@ -8,11 +8,8 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// Implements CHECKPOINT. A backup marks all masters and commits once all have answered. If no hold expired, no write after a mark was acknowledged before the
-/// last mark, so the marks form one consistent instant. Used on the keyspace's turn.
-/// </summary>
-/// <remarks>A hold delays replies in the <see cref="CommitGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.</remarks>
+/// <summary>Implements CHECKPOINT. A backup sends each master CHECKPOINT MARK, which notes its replication position and holds back the replies to later writes, and commits once all masters have answered. If no hold timed out, no write after any noted position was acknowledged before the last position was noted, so the positions form one consistent instant. Used only inside the keyspace actor.</summary>
+/// <remarks>A checkpoint delays only replies, in the <see cref="CommitGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.</remarks>
 internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine engine, ReplicationController replication, CommitGate gate) : ICheckpoints
 {
     /// <summary>How late a long timer can fire. Within this margin, the end of a checkpoint hold is timed in steps of one millisecond.</summary>
@@ -71,7 +68,7 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
             return;
         }
 
-        // A slot that moved away since the checkpoint mark may have been written on a shard whose replies were not held.
+        // A slot that moved away since CHECKPOINT MARK may have been written on a shard whose replies were not held.
         session.Reply.Integer(hasLasted && mark.Slots == ListServedSlots() ? 1 : 0);
         (session.Host as ClientConnection)?.NextReply = ReplyWaitCondition.AsWrite;
     }

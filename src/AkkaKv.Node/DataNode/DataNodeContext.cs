@@ -21,7 +21,7 @@ internal sealed record DataNodeContext(NodeSettings Settings, Machine Machine, I
     /// <summary>The name of the node's shard, by which the sentinels know its master.</summary>
     public string ShardName => Settings.Replication.MasterName;
 
-    /// <summary>Runs an action in a separate keyspace turn after a delay, which may be 0.</summary>
+    /// <summary>Runs an action inside the keyspace actor, as a separate message, after a delay, which may be 0.</summary>
     public void Later(long delayMs, Action action)
     {
         var keyspace = Shell.Keyspace;

@@ -8,10 +8,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// The only owner of a node's data. It handles one message at a time, each in a turn, so nothing in the keyspace needs a lock. A turn ends by handing its
-/// writes to the replicas and the append-only file, and by sending the replies that need not wait for them.
-/// </summary>
+/// <summary>The only owner of a node's data. It handles one message at a time, so nothing in the keyspace needs a lock. After each message it hands the writes to the replicas and the append-only file, and sends the replies that need not wait for them.</summary>
 internal sealed class DataNodeCore : ITurnRunner, IDisposable
 {
     private readonly DataNodeContext _context;
@@ -50,7 +47,7 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
     /// <summary>Calls back when loading ends: with null on success, otherwise with the error.</summary>
     public void AwaitData(Action<Exception?> loaded) => _parts.Startup.Await(loaded);
 
-    /// <summary>Handles a message in a separate keyspace turn. Returns false if the message's type is unknown.</summary>
+    /// <summary>Handles one message with exclusive access to the keyspace. Returns false if the message's type is unknown.</summary>
     /// <remarks>
     /// A bug must not restart the actor, which would lose all data. The exception is logged, the client that triggered it is disconnected, and the node
     /// continues.
@@ -119,7 +116,7 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
                 _engine.Housekeeping.ContinueWork(_turn.NowMs);
                 break;
             case RecheckWriteLease:
-                // Nothing to do: every turn begins by checking the write lease.
+                // Nothing to do: the write lease is checked before every message anyway.
                 break;
             case MasterNotice heard:
                 _parts.Role.OnMasterHeard(heard);

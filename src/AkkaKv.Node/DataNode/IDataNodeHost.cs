@@ -3,7 +3,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>The services that a data node needs from its host actor. Used on the keyspace's turn; the mailboxes are safe from any thread.</summary>
+/// <summary>The services that a data node needs from its host actor. Used only inside the keyspace actor; the mailboxes are safe from any thread.</summary>
 internal interface IDataNodeHost
 {
     /// <summary>The data node's own mailbox.</summary>

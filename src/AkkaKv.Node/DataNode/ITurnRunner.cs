@@ -1,9 +1,9 @@
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Lets a message that spans several turns run each of them on the keyspace.</summary>
+/// <summary>Lets one mailbox message run several work items on the keyspace, each as if it were a separate message.</summary>
 internal interface ITurnRunner
 {
-    /// <summary>Handles a message in a separate keyspace turn. Returns false if the message's type is unknown.</summary>
+    /// <summary>Handles one message with exclusive access to the keyspace. Returns false if the message's type is unknown.</summary>
     bool Receive(object message);
 
     /// <summary>Logs an unexpected exception.</summary>

@@ -2,13 +2,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// Measures how long a message waits for the keyspace, which is the delay that clients see from one long command or many queued ones. One thread sends the
-/// probe and reads the result; the keyspace answers on its turn.
-/// </summary>
+/// <summary>Measures how long a message waits for the keyspace, which is the delay that clients see from one long command or many queued ones. One thread sends a probe message and reads the result; the keyspace actor answers the probe.</summary>
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>How many checks may find no new keyspace turn before a probe is sent. By default the cron runs once for every two checks.</summary>
+    /// <summary>How many checks may find that the keyspace has handled no new message before a probe is sent. By default the cron runs once for every two checks.</summary>
     private const int QuietChecksMax = 2;
 
     private KeyspaceTurn? _turn;
@@ -21,7 +18,7 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     /// <summary>The node's run id; empty until the first answer.</summary>
     public string RunId { get; private set; } = "";
 
-    /// <summary>Whether the last check found the keyspace between turns, with at least one turn finished since the check before.</summary>
+    /// <summary>Whether the last check found the keyspace between two messages, with at least one message handled since the check before.</summary>
     public bool IsIdle { get; private set; }
 
     /// <summary>How long the pending probe has waited, in milliseconds. Returns 0 if it was answered, and then sends the next one if needed.</summary>

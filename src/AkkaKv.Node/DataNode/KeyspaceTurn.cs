@@ -31,13 +31,13 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
     /// <summary>Clients that exceed their soft output buffer limit.</summary>
     public LaggingClients Lagging { get; } = new();
 
-    /// <summary>The time of the current keyspace turn, in Unix milliseconds.</summary>
+    /// <summary>The time at which the keyspace handles its current message, in Unix milliseconds.</summary>
     public long NowMs { get; private set; }
 
-    /// <summary>Whether a keyspace turn is running. Safe from any thread.</summary>
+    /// <summary>Whether the keyspace is handling a message. Safe from any thread.</summary>
     public bool IsUnderWay { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    /// <summary>Starts a keyspace turn.</summary>
+    /// <summary>Called before the keyspace handles a message.</summary>
     public void Begin()
     {
         IsUnderWay = true;
@@ -68,13 +68,10 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
         }
     }
 
-    /// <summary>
-    /// Whether replies may acknowledge this turn's writes. False if the lease expired meanwhile, after a slow command or a process pause: another master may
-    /// already have written, and these writes will be lost. With a quorum, <see cref="Commits"/> decides instead, and holds the replies until the next lease.
-    /// </summary>
+    /// <summary>Whether replies may acknowledge the writes of the current keyspace message. False if the lease expired meanwhile, after a slow command or a process pause: another master may already have written, and these writes will be lost. With a quorum, <see cref="Commits"/> decides instead, and holds the replies until the next lease.</summary>
     public bool MayAnswer() => Engine.Propagation.Changes == _changesAtBegin || MayAnswerLate();
 
-    /// <summary>Whether replies may acknowledge the writes of an earlier turn; see <see cref="MayAnswer"/>.</summary>
+    /// <summary>Whether replies may acknowledge the writes of an earlier keyspace message; see <see cref="MayAnswer"/>.</summary>
     public bool MayAnswerLate() => fence is null || Commits.Quorum is { IsOn: true } || Engine.Replication.IsReplica || fence.Holds();
 
     /// <summary>Called before this node stops leading its quorum. No reply written so far is sent as a success unless a majority has the writes.</summary>
@@ -92,10 +89,10 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
         }
     }
 
-    /// <summary>Schedules a send at the end of the turn, for output that the connection's own requests did not cause.</summary>
+    /// <summary>Schedules a send after the current keyspace message, for output that the connection's own requests did not cause.</summary>
     public void SendAtEnd(ClientConnection connection) => _withOutput.Add(connection);
 
-    /// <summary>Ends the turn and sends the output written for other connections, with one send each.</summary>
+    /// <summary>Called after the keyspace has handled a message. Sends the output written for other connections, with one send each.</summary>
     public void End()
     {
         SendOutputs();
@@ -111,7 +108,7 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
             return;
         }
 
-        // A client blocked on a pop is answered during another client's turn, so its reply must wait until the removal of the element is durable.
+        // A client blocked on a pop is answered during another client's request, so its reply must wait until the removal of the element is durable.
         var isAfterWrite = Commits.HasWrittenSince(_positionAtBegin);
         foreach (var connection in _withOutput)
         {

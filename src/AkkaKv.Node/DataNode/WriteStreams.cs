@@ -11,7 +11,7 @@ namespace AkkaKv.Node.DataNode;
 /// </summary>
 internal sealed class WriteStreams(ReplicationController replication, NodeAof aof) : IReplicationStream
 {
-    /// <summary>The time of the current keyspace turn, in Unix milliseconds.</summary>
+    /// <summary>The time at which the keyspace handles its current message, in Unix milliseconds.</summary>
     public long NowMs { get; set; }
 
     /// <summary>The running slot move, which receives the writes to its slots; null if there is none.</summary>

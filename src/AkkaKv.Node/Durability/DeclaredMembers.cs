@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>The members of the quorum that the configuration names. The master moves the actual members towards them step by step.</summary>
+/// <summary>The quorum members that the configuration names. The master changes the actual member list step by step until it matches.</summary>
 internal sealed class DeclaredMembers(QuorumSettings settings)
 {
     /// <summary>The declared quorum members' addresses, as <c>host:port</c>.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Durability;
 
-/// <summary>The services that <see cref="ShardQuorum"/> needs from its data node. Called on the keyspace's turn.</summary>
+/// <summary>The services that <see cref="ShardQuorum"/> needs from its data node. Called inside the keyspace actor.</summary>
 internal interface IQuorumHost
 {
     /// <summary>Whether any database has a key.</summary>

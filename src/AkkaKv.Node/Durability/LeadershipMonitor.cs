@@ -2,9 +2,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>
-/// Ticks a master's <see cref="QuorumLeadership"/>, requests a newer epoch when it needs one, and logs why it cannot serve. Used on the keyspace's turn.
-/// </summary>
+/// <summary>Ticks a master's <see cref="QuorumLeadership"/>, requests a newer epoch when it needs one, and logs why it cannot serve. Used only inside the keyspace actor.</summary>
 internal sealed class LeadershipMonitor
 {
     /// <summary>How long a master waits for its quorum members before it logs a warning. Members usually connect within this time.</summary>

@@ -2,7 +2,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>Logs why a master cannot serve, and asks the sentinels to replace it if another node could. Used on the keyspace's turn.</summary>
+/// <summary>Logs why a master cannot serve, and asks the sentinels to replace it if another node could. Used only inside the keyspace actor.</summary>
 internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
 {
     /// <summary>The interval between a master's requests to be replaced, which gives a sentinel time to have another node promoted.</summary>

@@ -4,12 +4,9 @@ using AkkaKv.Commands.Host;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>
-/// Decides whether this master may serve clients, and passes the result to the engine. The master needs a lease from the sentinels and, with a quorum, proof
-/// that it has every acknowledged write. Used on the keyspace's turn.
-/// </summary>
+/// <summary>Decides whether this master may serve clients, and passes the result to the engine. The master needs a lease from the sentinels and, with a quorum, proof that it has every acknowledged write. Used only inside the keyspace actor.</summary>
 /// <param name="fence">The master's write lease; null if the node needs none.</param>
-/// <param name="quorum">The node's part in the quorum of its shard.</param>
+/// <param name="quorum">This node's membership in the write quorum of its shard.</param>
 /// <param name="engine">The engine that serves the clients.</param>
 /// <param name="dropReplicas">Disconnects the replicas; see <see cref="ShardQuorum.GetWriteRight"/>.</param>
 internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Func<CommandEngine> engine, Action dropReplicas)
@@ -33,7 +30,7 @@ internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Fu
     /// <summary>Returns the lease, so that the next master need not wait for it to expire. This node stops writing.</summary>
     public void ReturnLease() => fence?.BeginTerm(engine().Server.Facts.RunId, isMaster: false, epoch: 0);
 
-    /// <summary>Checks the lease at the start of a turn. A process that was paused finds out here that its lease has expired.</summary>
+    /// <summary>Checks the lease before each keyspace message. A process that was paused finds out here that its lease has expired.</summary>
     /// <param name="isReplica">Whether the node is a replica.</param>
     /// <param name="isReady">Whether the node has loaded its data and is known to be the master.</param>
     public void Refresh(bool isReplica, bool isReady)

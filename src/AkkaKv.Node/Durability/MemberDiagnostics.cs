@@ -15,10 +15,7 @@ internal sealed class MemberDiagnostics
     private readonly Dictionary<string, QuorumMemberRecord> _byName = new(StringComparer.Ordinal);
     private readonly Dictionary<long, QuorumMemberRecord> _byConnection = [];
 
-    /// <summary>
-    /// Records a member's request for the stream. If the member claims to have lost nothing but is behind the offset that it confirmed earlier, returns that
-    /// offset; otherwise null.
-    /// </summary>
+    /// <summary>Records a quorum member's request for the replication stream. If the member reports no lost writes but is behind the offset that it confirmed earlier, returns that offset; otherwise null.</summary>
     public long? RecordRequest(QuorumMemberHello statement, long nowMs)
     {
         var confirmed = _byName.GetValueOrDefault(statement.Name)?.Confirmed;
@@ -47,7 +44,7 @@ internal sealed class MemberDiagnostics
         }
     }
 
-    /// <summary>Why a master that does not lead yet has to wait, and what to do about it; null: enough members are connected.</summary>
+    /// <summary>Explains why a new master cannot lead its quorum yet, and what the operator can do; null if enough members are connected.</summary>
     /// <param name="self">The master's own member state.</param>
     /// <param name="members">The addresses of the quorum members.</param>
     /// <param name="hasPast">Whether the shard has acknowledged writes that could be missing.</param>

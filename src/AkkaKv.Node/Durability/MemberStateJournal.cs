@@ -3,18 +3,12 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>
-/// Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed.
-/// Used on the keyspace's turn, except <see cref="MayConfirm"/>.
-/// </summary>
-/// <remarks>
-/// The file quorum.json must be true whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger claim
-/// is written only when the data files have caught up. While the file claims too much and cannot be replaced, the node confirms nothing.
-/// </remarks>
+/// <summary>Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed. Used only inside the keyspace actor, except <see cref="MayConfirm"/>.</summary>
+/// <remarks>The file quorum.json must be true whenever the process or the machine stops. So a state that promises less about the node's data is fsynced before the node acts on it, and a state that promises more is written only when the data files have caught up. While the file promises too much and cannot be replaced, the node confirms no writes.</remarks>
 /// <param name="standing">The member state to persist.</param>
 /// <param name="history">The node's replication history.</param>
 /// <param name="file">The file quorum.json.</param>
-/// <param name="boot">The machine's boot id. If it is empty, a node that was killed counts again only when a master has readmitted it.</param>
+/// <param name="boot">The machine's boot id. If it is empty, a node that was killed counts towards a majority again only when a master has readmitted it.</param>
 /// <param name="text">Builds the log messages.</param>
 /// <param name="log">The log for messages about the node's quorum member state.</param>
 internal sealed class MemberStateJournal(
@@ -32,7 +26,7 @@ internal sealed class MemberStateJournal(
     private MemberStateAtMark? _current;
     private ReplicationId _currentId;
 
-    /// <summary>The offset at which the append-only file contains the current quorum mark and replication id.</summary>
+    /// <summary>The offset at which the append-only file contains the current replication id and the master's latest epoch announcement.</summary>
     private long _settlesAt;
     private DurabilityLevel _keptBy;
     private long _keptUntil;
@@ -45,13 +39,13 @@ internal sealed class MemberStateJournal(
 
     private enum MemberStateChangeKind
     {
-        /// <summary>The node has a newer quorum mark or replication id, so quorum.json is out of date until it is rewritten.</summary>
+        /// <summary>The node has a newer epoch announcement or replication id, so quorum.json is out of date until it is rewritten.</summary>
         Advances,
 
-        /// <summary>The node's claim about its data becomes weaker, so quorum.json claims too much until it is rewritten.</summary>
+        /// <summary>The node can guarantee less about its data than before, so quorum.json promises too much until it is rewritten.</summary>
         Weakens,
 
-        /// <summary>The node's claim about its data becomes stronger, so quorum.json stays true even if it is not rewritten.</summary>
+        /// <summary>The node can guarantee more about its data than before, so quorum.json stays true even if it is not rewritten.</summary>
         Strengthens,
     }
 
@@ -123,7 +117,7 @@ internal sealed class MemberStateJournal(
     /// <param name="by">The durability level of the writes that the node confirms from now on.</param>
     public void SetKept(long? offset, DurabilityLevel by)
     {
-        // A master that still waits to learn its role keeps no stream. It confirms nothing, and its files stay as they were loaded.
+        // A master that still waits to learn its role has no replication stream. It confirms no writes, and its files stay as they were loaded.
         if (_current is null || !history.Buffer.IsActive)
         {
             return;
@@ -160,7 +154,7 @@ internal sealed class MemberStateJournal(
         Write(change);
     }
 
-    /// <summary>Records a quorum mark that has just been appended to the node's replication stream. The append-only file gets the mark later.</summary>
+    /// <summary>Called when a master's announcement of its epoch and quorum members has just been appended to the node's replication stream. The append-only file gets the announcement later.</summary>
     public void Marked() => Advance(history.Offset, settlesAt: history.Offset);
 
     /// <summary>If the replication id has changed, records the current member state under the new id.</summary>
@@ -237,7 +231,7 @@ internal sealed class MemberStateJournal(
             QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _keptBy, boot, _keptUntil,
             [.. _earlier]);
 
-        // Skip the fsync if the file on the disk already makes no claim after a loss of power, so that a failover does not wait for it.
+        // Skip the fsync if the quorum.json on the disk already guarantees no writes after a loss of power, so that a failover does not wait for the disk.
         var isDurable = change != MemberStateChangeKind.Advances || _keptBy == DurabilityLevel.Disk || _end is not null || _problem is not null;
         try
         {
@@ -259,8 +253,7 @@ internal sealed class MemberStateJournal(
 
     private void Failed(string reason, bool isStillTrue)
     {
-        // A missing quorum.json makes no claim, so deleting it is safe. But a node with an append-only file keeps quorum.json and waits: disks often fill up
-        // together, and if all nodes of a shard deleted it, none would count after a restart.
+        // A missing quorum.json guarantees nothing, so deleting it is safe. But a node with an append-only file keeps quorum.json and waits: disks often fill up together, and if all nodes of a shard deleted the file, none would count towards a majority after a restart.
         var isBlocked = !isStillTrue && !((_keptBy == DurabilityLevel.Memory || !file.Exists) && TryRemove());
         if (_problem is null || isBlocked != _isBlocked)
         {

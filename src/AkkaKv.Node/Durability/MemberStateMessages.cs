@@ -45,7 +45,7 @@ internal sealed class MemberStateMessages(string shardName, string path)
             + $"stop the node now and delete {path}: "
         + $"otherwise the node vouches for writes that it no longer has, and acknowledged writes can be lost.");
 
-    /// <summary>The warning about a member that claims to have lost nothing, but is behind the offset that it had confirmed.</summary>
+    /// <summary>The warning about a quorum member that reports no lost writes, but is behind the offset that it had confirmed.</summary>
     public static string Regressed(string member, long confirmed, long offset) => string.Create(
         CultureInfo.InvariantCulture,
         $"{member} had confirmed offset {confirmed}, and now has only {offset} although it claims to have lost nothing. "

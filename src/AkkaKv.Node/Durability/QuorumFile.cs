@@ -17,7 +17,7 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     /// <summary>Whether quorum.json exists.</summary>
     public bool Exists => _file.Exists;
 
-    /// <summary>Reads quorum.json. Returns null if it is missing or unusable; the node then does not count in the quorum until a master readmits it.</summary>
+    /// <summary>Reads quorum.json. Returns null if it is missing or unusable; the node then does not count towards a majority until a master readmits it.</summary>
     public QuorumFileContent? Read()
     {
         try
@@ -80,7 +80,7 @@ internal sealed class QuorumFile(IDisk disk, string directory)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // No acknowledged write depends on this fsync: a missing or damaged quorum.json makes no claim.
+            // No acknowledged write depends on this fsync: with a missing or damaged quorum.json, the node is not assumed to have any write.
         }
     }
 }

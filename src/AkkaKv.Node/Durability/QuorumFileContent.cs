@@ -7,17 +7,17 @@ namespace AkkaKv.Node.Durability;
 /// <see cref="Earlier"/> and <see cref="KeptUntil"/> are optional: older releases neither write nor read them, so the format number is the same.
 /// </remarks>
 /// <param name="Format">The version of the file format.</param>
-/// <param name="Epoch">The epoch of the last quorum mark in the replication history.</param>
+/// <param name="Epoch">The last epoch that a master announced in the replication stream.</param>
 /// <param name="Members">The members of the quorum.</param>
 /// <param name="IsWhole">Whether the node had every write that it had confirmed.</param>
 /// <param name="History">The replication id of the node's data.</param>
-/// <param name="MarkedAt">The replication offset just after the last quorum mark.</param>
+/// <param name="MarkedAt">The replication offset just after the master's last epoch announcement.</param>
 /// <param name="EndedAt">The offset at which the node shut down cleanly; null while it runs and after a crash.</param>
 /// <param name="StreamDatabase">The database that the stream had selected at shutdown. Only older releases read it.</param>
 /// <param name="KeptBy">The durability level of the writes that the node confirms.</param>
 /// <param name="Boot">The machine's boot id when the file was written.</param>
 /// <param name="KeptUntil">An offset that the append-only file had reached when quorum.json was written; null if unknown.</param>
-/// <param name="Earlier">The previous member states, oldest first. They are kept while the data files may still lack the last mark or replication id.</param>
+/// <param name="Earlier">The previous member states, oldest first. They are kept while the data files may still lack the last epoch announcement or replication id.</param>
 internal sealed record QuorumFileContent(
     int Format,
     long Epoch,
@@ -40,12 +40,12 @@ internal sealed record QuorumFileContent(
         .LastOrDefault(standing => standing is { Members: not null } && standing.History == history && offset >= standing.MarkedAt);
 }
 
-/// <summary>A node's quorum member state, valid from one quorum mark on.</summary>
-/// <param name="Epoch">The epoch of the quorum mark.</param>
-/// <param name="Members">The quorum members that the quorum mark names.</param>
+/// <summary>A node's quorum member state, valid from the point in the replication stream at which a master announced its epoch and members.</summary>
+/// <param name="Epoch">The epoch that the master announced in the replication stream.</param>
+/// <param name="Members">The quorum members that the master announced in the replication stream.</param>
 /// <param name="IsWhole">Whether the node had every write that it had confirmed.</param>
-/// <param name="History">The replication id of the node's data at the quorum mark.</param>
-/// <param name="MarkedAt">The replication offset just after the quorum mark.</param>
+/// <param name="History">The replication id of the node's data when the master announced its epoch.</param>
+/// <param name="MarkedAt">The replication offset just after the master's epoch announcement.</param>
 internal sealed record MemberStateAtMark(long Epoch, IReadOnlyList<string> Members, bool IsWhole, string History, long MarkedAt);
 
 /// <summary>The durability level of the writes that a node confirms, from the weakest to the strongest.</summary>

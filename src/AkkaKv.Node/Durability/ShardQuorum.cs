@@ -9,10 +9,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>
-/// This data node's part in the quorum of its shard: hosts a <see cref="QuorumMemberState"/>, and a <see cref="QuorumLeadership"/> while the node is the
-/// master. Everything runs on the keyspace's turn, except <see cref="IsOn"/> and <see cref="MayConfirm"/>.
-/// </summary>
+/// <summary>This data node's membership in the write quorum of its shard: hosts a <see cref="QuorumMemberState"/>, and a <see cref="QuorumLeadership"/> while the node is the master. Everything runs inside the keyspace actor, except <see cref="IsOn"/> and <see cref="MayConfirm"/>.</summary>
 internal sealed class ShardQuorum : IReplyQuorum
 {
     /// <summary>How long requests wait for a new master to prove that it has every acknowledged write.</summary>
@@ -76,7 +73,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Whether this master may append to its replication stream.</summary>
     public bool MayAppend => _leadership is null or { IsMarked: true };
 
-    /// <summary>Whether this turn serves clients as the quorum's master. Its replies may then be sent only while the lease is valid.</summary>
+    /// <summary>Whether the node serves clients as the quorum's master during the current keyspace message. The replies may then be sent only while the lease is valid.</summary>
     public bool ServesByLease { get; private set; }
 
     /// <summary>Whether the node holds any key.</summary>
@@ -120,7 +117,7 @@ internal sealed class ShardQuorum : IReplyQuorum
 
     private long Now => _machine.Clock.MonotonicMs;
 
-    /// <summary>Whether quorum.json makes a claim that is no longer true. Nothing more is committed until the file has been replaced.</summary>
+    /// <summary>Whether quorum.json promises more about the node's data than is true. No more writes are committed until the file has been replaced.</summary>
     private bool IsBlocked => _journal is { IsBlocked: true };
 
     /// <summary>The problem that blocks this node until an operator acts; null if none is known.</summary>
@@ -153,7 +150,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         return null;
     }
 
-    /// <summary>Called when the node starts. Without a quorum, removes quorum.json, whose claims would not stay true.</summary>
+    /// <summary>Called when the node starts. Without a quorum, removes quorum.json, whose content would not stay true.</summary>
     public void Start()
     {
         if (_journal is { } journal)
@@ -166,7 +163,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         }
     }
 
-    /// <summary>Whether the node last ran as a member since this machine started.</summary>
+    /// <summary>Whether the machine has not rebooted since the node last ran as a quorum member.</summary>
     public bool IsSameBoot => _journal is { IsSameBoot: true };
 
     /// <summary>Checks the loaded files against quorum.json. Returns why the node must not start with them, or null.</summary>
@@ -186,7 +183,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         _isLoaded = true;
     }
 
-    /// <summary>Records the progress of the append-only file at the end of a turn.</summary>
+    /// <summary>Records the progress of the append-only file after each keyspace message.</summary>
     /// <param name="offset">The replication offset that the append-only file has reached; null without such a file.</param>
     /// <param name="by">The durability level of the writes that the append-only file has.</param>
     public void SetKept(long? offset, DurabilityLevel by)
@@ -327,10 +324,10 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>The member state that this node reports to the master it connects to; null without a quorum.</summary>
     public QuorumMemberHello? Introduce() => IsOn ? MemberState.Introduce(_machine.Random.NextHex(16), _history.Offset) : null;
 
-    /// <summary>Notes a quorum mark that is being executed. It takes effect once it has been appended to this node's stream.</summary>
+    /// <summary>Notes a master's announcement of its epoch and quorum members that is being executed. It takes effect once it has been appended to this node's replication stream.</summary>
     public void BeginMark(QuorumMark mark) => _passing = mark;
 
-    /// <summary>Called after a command from the master has been appended to this node's stream. Applies the pending mark, if any.</summary>
+    /// <summary>Called after a command from the master has been appended to this node's replication stream. Applies the pending epoch announcement, if any.</summary>
     public void ApplyPendingMark()
     {
         if (_passing is not { } mark)
@@ -360,7 +357,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         journal.DataReplaced();
     }
 
-    /// <summary>At the end of a turn, appends the quorum marks that are due and updates the committed offset.</summary>
+    /// <summary>After each keyspace message, appends any due announcements of the epoch and quorum members to the replication stream, and updates the committed offset.</summary>
     public void Advance()
     {
         _journal?.FollowHistory();
@@ -369,7 +366,7 @@ internal sealed class ShardQuorum : IReplyQuorum
             return;
         }
 
-        // After the lease has expired, a successor may be bootstrapping the shard. A mark would rank this node above it, whatever data it has.
+        // After the lease has expired, a successor may be bootstrapping the shard. Announcing an epoch now would rank this node above the successor, whatever data this node has.
         var mayMark = leadership.IsMarked || _fence?.RemainingMs() is null or > 0;
         while (mayMark && !IsBlocked && leadership.NextMark() is { } mark)
         {
@@ -417,7 +414,7 @@ internal sealed class ShardQuorum : IReplyQuorum
 
         _log.Info("This master is up to date with a majority of the {0} data nodes, and leads epoch {1}", mark.Members.Count, mark.Epoch);
 
-        // The next turn resumes the requests that were waiting for the first mark.
+        // The next keyspace message resumes the requests that were waiting for this master to announce its epoch.
         _fence?.NotifyRightChanged();
     }
 }

@@ -11,19 +11,19 @@ internal readonly record struct LoadedFiles(string? History, long Offset, bool I
 /// <summary>How a node's files compare with its quorum.json.</summary>
 internal enum StartupDataState
 {
-    /// <summary>The node has no data and no record of a quorum.</summary>
+    /// <summary>The node has neither data nor a quorum.json.</summary>
     FirstStart,
 
     /// <summary>The node has every write that it confirmed.</summary>
     Whole,
 
-    /// <summary>The node has data but no record of a quorum.</summary>
+    /// <summary>The node has data but no usable quorum.json.</summary>
     NoRecord,
 
-    /// <summary>The node has a record of a quorum but no data.</summary>
+    /// <summary>The node has a quorum.json but no data.</summary>
     NoData,
 
-    /// <summary>The data files are the node's own, but the node did not count in the quorum when it stopped.</summary>
+    /// <summary>The data files are the node's own, but the node did not count towards a majority when it stopped.</summary>
     NotReadmitted,
 
     /// <summary>The node confirmed writes that were only in memory, and did not shut down cleanly.</summary>

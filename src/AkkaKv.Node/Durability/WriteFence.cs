@@ -24,7 +24,7 @@ internal sealed class WriteFence(IClock clock)
     private long _slotMapKnown;
     private string _clusterId = "";
 
-    /// <summary>Raised when <see cref="Current"/> has changed, on the keyspace's turn.</summary>
+    /// <summary>Raised when <see cref="Current"/> has changed, inside the keyspace actor.</summary>
     public event Action? TermChanged;
 
     /// <summary>Raised by <see cref="NotifyRightChanged"/> when waiting writes may proceed, or are refused from now on.</summary>

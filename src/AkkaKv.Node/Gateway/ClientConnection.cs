@@ -11,9 +11,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>
-/// A client connection of a data node. Executes its batches on the keyspace's turn, and sends the replies or holds them until their writes are durable.
-/// </summary>
+/// <summary>A client connection of a data node. Executes its batches inside the keyspace actor, and sends the replies or holds them until their writes are durable.</summary>
 internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISessionHost, IReplicaConnection, IHeldConnection
 {
     /// <summary>How long a batch of thousands of requests runs before it yields to other clients.</summary>
@@ -81,7 +79,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         _context.Workers.Run(() => _context.Keyspace.Post(new ConnectionOpened(this)));
     }
 
-    /// <summary>Begins the client's session, unless the session has begun already. Called on the keyspace's turn.</summary>
+    /// <summary>Begins the client's session, unless the session has begun already. Called inside the keyspace actor.</summary>
     public void BeginIfAnnounced(KeyspaceTurn turn)
     {
         if (_context.Desk.TakeAnnounced(this))
@@ -90,7 +88,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Begins the client's session. Called on the keyspace's turn.</summary>
+    /// <summary>Begins the client's session. Called inside the keyspace actor.</summary>
     public void Begin(KeyspaceTurn turn)
     {
         _turn = turn;
@@ -100,7 +98,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         StartReceiving();
     }
 
-    /// <summary>Answers the client's waiting request batch, if any, from inside a long-running script. Called on the keyspace's turn.</summary>
+    /// <summary>Answers the client's waiting request batch, if any, from inside a long-running script. Called inside the keyspace actor.</summary>
     public void AnswerWhileBusy(KeyspaceTurn turn)
     {
         Deferred.End();
@@ -173,10 +171,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         return true;
     }
 
-    /// <summary>
-    /// Sends the replies that waited for the end of the round. The lease may have ended during another client's command; see
-    /// <see cref="KeyspaceTurn.MayAnswer"/>.
-    /// </summary>
+    /// <summary>Sends the replies that were deferred until the whole group of request batches had run. The lease may have ended during another client's command; see <see cref="KeyspaceTurn.MayAnswer"/>.</summary>
     public void SendDeferred(bool needsLease)
     {
         if (needsLease && !_turn!.MayAnswerLate() && !TryFailWithoutLease(Enqueued))
@@ -203,9 +198,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>
-    /// Replaces the held replies with errors. Closes the connection if its pushed messages cannot be distinguished from replies. Called on the keyspace's turn.
-    /// </summary>
+    /// <summary>Replaces the held replies with errors. Closes the connection if its pushed messages cannot be distinguished from replies. Called inside the keyspace actor.</summary>
     public void FailHeld(string error)
     {
         if (IsClosed || _held is not { IsWaiting: true } held)
@@ -219,7 +212,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Fails the held replies because it is unknown whether a majority has their writes. Called on the keyspace's turn.</summary>
+    /// <summary>Fails the held replies because it is unknown whether a majority has their writes. Called inside the keyspace actor.</summary>
     /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
     public void FailHeldUnknown(bool endsAnyway)
     {
@@ -240,15 +233,11 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         Session.Output.Clear();
     }
 
-    /// <summary>
-    /// Called on the keyspace's turn when the master is replaced before a majority has all its writes. Output that has not reached the <see cref="CommitGate"/>
-    /// yet must fail when it does, because a replica's replies do not wait for a majority. That is output queued behind held replies, of the running batch, or
-    /// to be sent at the end of the turn.
-    /// </summary>
+    /// <summary>Called inside the keyspace actor when the master is replaced before a majority has all its writes. Output that has not reached the <see cref="CommitGate"/> yet must fail there, because a replica's replies do not wait for a majority. This concerns output queued behind held replies, output of the running batch, and output to be sent after the current keyspace message.</summary>
     public void MarkOutputInDoubt() =>
         _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (_held is { IsWaiting: true } || Session.HasRunDataCommand || _sendsAtEnd);
 
-    /// <summary>Sends the held replies, now that their writes are durable. Called on the keyspace's turn.</summary>
+    /// <summary>Sends the held replies, now that their writes are durable. Called inside the keyspace actor.</summary>
     public void ReleaseHeld()
     {
         if (_held is not { IsWaiting: true } held)
@@ -293,15 +282,12 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>
-    /// Whether the session's output may be sent. If the lease has expired since the turn's writes, it may be sent only as errors; see
-    /// <see cref="UnknownOutcomePolicy"/>.
-    /// </summary>
+    /// <summary>Whether the session's output may be sent. If the lease has expired since the writes were executed, the replies may be sent only as errors; see <see cref="UnknownOutcomePolicy"/>.</summary>
     public bool MayAnswer(KeyspaceTurn turn) => turn.MayAnswer() || TryFailWithoutLease(Session.Output);
 
     private bool TryFailWithoutLease(OutputBuffer replies) => UnknownOutcomePolicy.TryFailWithoutLease(Session, replies);
 
-    /// <summary>Ends the client's session. Called on the keyspace's turn.</summary>
+    /// <summary>Ends the client's session. Called inside the keyspace actor.</summary>
     public void End(KeyspaceTurn turn)
     {
         DropLarge();
@@ -311,10 +297,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>
-    /// Sends the session's output, unless it must wait for durability. Disconnects a client that exceeds its output buffer limit. Called on the keyspace's
-    /// turn.
-    /// </summary>
+    /// <summary>Sends the session's output, unless it must wait for durability. Disconnects a client that exceeds its output buffer limit. Called inside the keyspace actor.</summary>
     /// <param name="isAfterWrite">Whether the output comes from a batch that wrote.</param>
     /// <param name="isAboutData">Whether the output may reveal data.</param>
     public void SendOutput(bool isAfterWrite, bool isAboutData)
@@ -403,9 +386,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>
-    /// Whether the client's unsent output still exceeds its soft limit. Disconnects the client if that has lasted too long. Called on the keyspace's turn.
-    /// </summary>
+    /// <summary>Whether the client's unsent output still exceeds its soft limit. Disconnects the client if that has lasted too long. Called inside the keyspace actor.</summary>
     public bool IsStillLagging(KeyspaceTurn turn)
     {
         if (IsClosed || Session.Kind != SessionKind.Normal)

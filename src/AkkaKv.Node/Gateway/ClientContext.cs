@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Gateway;
 /// <param name="Gateway">The gateway's mailbox, which counts the client connections.</param>
 /// <param name="Traffic">Counts the bytes sent and received.</param>
 /// <param name="Desk">Answers clients during a long script.</param>
-/// <param name="Clock">The clock that times turns and output buffer limits.</param>
+/// <param name="Clock">The clock that times request batches and output buffer limits.</param>
 /// <param name="Workers">The worker threads that announce new connections to the keyspace.</param>
 /// <param name="Round">Groups request batches that arrive at the same time.</param>
 internal sealed record ClientContext(

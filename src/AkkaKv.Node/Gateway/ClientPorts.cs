@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Gateway;
 
 /// <summary>A data node's RESP ports and Unix socket. Admits or refuses clients, and counts their connections.</summary>
 /// <param name="settings">The addresses and ports to listen on.</param>
-/// <param name="inForce">The current settings, which decide which and how many clients are admitted. CONFIG SET changes them on the keyspace's turn.</param>
+/// <param name="inForce">The current settings, which decide which and how many clients are admitted. CONFIG SET changes them inside the keyspace actor.</param>
 /// <param name="tls">The certificates of the TLS port.</param>
 /// <param name="network">The network on which the client ports are opened.</param>
 /// <param name="context">The services that the connections share.</param>

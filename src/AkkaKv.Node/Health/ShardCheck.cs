@@ -59,7 +59,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 
     private HealthFinding? FindLostMajority()
     {
-        // A master in contact with a majority serves, even if the sentinels cannot reach the replicas.
+        // A master that is in contact with a majority of its quorum serves clients, even if the sentinels cannot reach the replicas.
         if (Master.Info["quorum_serving"] == "1" && shard.Present >= shard.Majority)
         {
             return null;

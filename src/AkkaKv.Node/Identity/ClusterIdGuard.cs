@@ -15,13 +15,13 @@ internal sealed class ClusterIdGuard(ILog log)
 
     private long _logAt = long.MinValue;
 
-    /// <summary>The cluster id that this node claims; see <see cref="ClusterIds"/>.</summary>
+    /// <summary>The cluster id that this node reports as its own; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId { get; set; } = "";
 
     /// <summary>The error for a peer of another cluster; null if the peer is accepted.</summary>
     /// <param name="peer">The kind of peer: sentinel or replica.</param>
     /// <param name="address">The peer's address.</param>
-    /// <param name="clusterId">The cluster id that the peer claims.</param>
+    /// <param name="clusterId">The cluster id that the peer reports as its own.</param>
     /// <param name="now">The current monotonic time in milliseconds.</param>
     public string? Refusal(string peer, string address, string clusterId, long now)
     {

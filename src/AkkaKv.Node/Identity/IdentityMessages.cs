@@ -22,7 +22,7 @@ internal sealed record OtherClusterNodes(ImmutableHashSet<HostPort> Addresses)
 }
 
 /// <summary>An update of the cluster record, from the node's actor to the keyspace and the sentinel of the same process.</summary>
-/// <param name="ClusterId">The cluster id that this node claims; see <see cref="Slots.ClusterIds"/>.</param>
+/// <param name="ClusterId">The cluster id that this node reports as its own; see <see cref="Slots.ClusterIds"/>.</param>
 /// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
 /// <param name="Foreign">The processes whose messages must be dropped.</param>
 internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, OtherClusterNodes Foreign) : IKeyspaceWork

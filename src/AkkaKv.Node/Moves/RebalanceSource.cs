@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>A master's part in rebalancing: picks the slots that make up the share of its load that the sentinels want moved.</summary>
+/// <summary>Rebalancing on the master that gives slots away: picks the slots that make up the share of its load that the sentinels want moved.</summary>
 /// <param name="host">The data node's services for slot moves.</param>
 /// <param name="move">Begins to move slots to a shard.</param>
 internal sealed class RebalanceSource(SlotMoveServices host, Action<IReadOnlyList<SlotRange>, string> move)

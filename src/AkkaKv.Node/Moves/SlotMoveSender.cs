@@ -11,10 +11,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>
-/// Sends a slot move's data to the target over one connection: the definitions that all shards share, a snapshot of the keys, then every later write. Used on
-/// the keyspace's turn.
-/// </summary>
+/// <summary>Sends a slot move's data to the target over one connection: the definitions that all shards share, a snapshot of the keys, then every later write. Used only inside the keyspace actor.</summary>
 internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveLink link)
 {
     /// <summary>The most unanswered commands at the target: during the copy, and for the target to count as caught up.</summary>
@@ -286,7 +283,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         _dump = null;
     }
 
-    /// <summary>Frees a snapshot that is no longer needed, a little in each turn.</summary>
+    /// <summary>Frees a snapshot that is no longer needed, in small steps between other keyspace messages.</summary>
     private sealed record FreeSnapshot(SlotDump Dump, SlotMoveServices Host) : IKeyspaceWork, IThreadPoolWorkItem
     {
         public void Execute(KeyspaceTurn turn)

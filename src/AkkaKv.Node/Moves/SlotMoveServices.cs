@@ -19,7 +19,7 @@ internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine en
 
     public TrafficCounters Traffic => context.Traffic;
 
-    /// <summary>The mailbox through which slot moves run work on the keyspace's turn.</summary>
+    /// <summary>The mailbox through which slot moves run work inside the keyspace actor.</summary>
     public IMailbox Keyspace => context.Shell.Keyspace;
 
     public CommandEngine Engine => engine;
@@ -30,7 +30,7 @@ internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine en
     /// <summary>The streams that receive the node's propagated writes.</summary>
     public WriteStreams Streams => streams;
 
-    /// <summary>The node's part in the quorum of its shard.</summary>
+    /// <summary>This node's membership in the write quorum of its shard.</summary>
     public ShardQuorum Quorum => replication.Quorum;
 
     /// <summary>The term in which this node serves as master, always 0 without a quorum; null if it is not serving now.</summary>

@@ -55,7 +55,7 @@ internal sealed class SlotMover
     public bool IsMoving(int slot) =>
         Cluster.View.Map?.MoveOf(slot) is not null || Current?.Move.Has(slot) == true || _waiting.Exists(waiting => waiting.Move.Has(slot));
 
-    /// <summary>Sets whether the shard is to be drained of all slots, or get its share again.</summary>
+    /// <summary>Sets whether the shard is to be drained of all slots, or is to receive its share of the slots again.</summary>
     public void Leave(bool leaves)
     {
         (_isLeaving, _loadAt) = (leaves, 0);

@@ -6,11 +6,7 @@ using static AkkaKv.Node.Moves.ExportStage;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>
-/// One move of slots to another shard, on the keyspace's turn. It has the sentinels record the move, makes attempts until one has delivered all keys
-/// (<see cref="TransferAttempt"/>), and asks the sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure before
-/// that changes nothing.
-/// </summary>
+/// <summary>One move of slots to another shard, inside the keyspace actor. It has the sentinels record the move, makes attempts until one has delivered all keys (<see cref="TransferAttempt"/>), and asks the sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure before that changes nothing.</summary>
 /// <remarks>
 /// Every step towards the handover requires a serving master, in the term in which the move began (<see cref="SourceMasterTermGuard"/>). Any master may safely
 /// cancel.
@@ -296,7 +292,7 @@ internal sealed class SlotTransfer
         Release(outcome);
     }
 
-    /// <summary>Releases the slot move's resources. Answers the held requests first; the cleanup can wait for the next turn.</summary>
+    /// <summary>Releases the slot move's resources. Answers the held requests first; the cleanup can wait for a later keyspace message.</summary>
     private void Release(MoveOutcome outcome)
     {
         _host.Engine.Slots.SetOwnMove(null, _host.NowMs);

@@ -2,7 +2,7 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Schedules a move's turns on the keyspace, leaving time for clients between the pieces of a copy.</summary>
+/// <summary>Schedules a slot move's steps on the keyspace, leaving time for clients between two chunks of copied keys.</summary>
 /// <param name="host">The data node's services for slot moves.</param>
 /// <param name="state">The slot move's state at its source.</param>
 /// <param name="step">Advances the current slot transfer attempt.</param>
@@ -20,7 +20,7 @@ internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Ac
     private long _latestTickRequest;
     private volatile bool _rests;
 
-    /// <summary>Requests a keyspace turn for the slot move. Safe from any thread.</summary>
+    /// <summary>Asks the keyspace to run the slot move's next step. Safe from any thread.</summary>
     /// <remarks>
     /// A worker posts the message, because the posting thread executes everything in the mailbox, which would keep a socket thread from its other clients.
     /// </remarks>
@@ -41,11 +41,8 @@ internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Ac
         }
     }
 
-    /// <summary>Requests a turn for a timeout that ends before the next cron. Replaces the previous such request.</summary>
-    /// <remarks>
-    /// A turn that finds the move still waiting requests the next. If earlier requests stayed active, every write and every cron would add a timer that repeats
-    /// while the move waits.
-    /// </remarks>
+    /// <summary>Schedules a check of the slot move for a timeout that ends before the next cron. Replaces the previously scheduled check.</summary>
+    /// <remarks>A check that finds the move still waiting schedules the next check. If earlier timers stayed active, every write and every cron would add a timer that repeats while the move waits.</remarks>
     public void TickAfter(long delayMs)
     {
         var request = ++_latestTickRequest;

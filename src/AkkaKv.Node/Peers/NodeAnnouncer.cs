@@ -116,8 +116,7 @@ internal sealed class NodeAnnouncer(
         messenger.TellRole(RoleNames.Sentinel, announcement);
         TellSeeds(announcement);
 
-        // A sentinel in this process must know its data node's shard too. Its answer repeats the slot map, which it may have sent before this node's actor
-        // existed.
+        // A sentinel in this process must know its data node's shard too. The sentinel's answer repeats the slot map, whose first copy may have been sent before this node's actor existed.
         if (self.ViewDigest is not null && (local.Keyspace ?? local.Router) is not null)
         {
             local.Sentinel?.Post(announcement);

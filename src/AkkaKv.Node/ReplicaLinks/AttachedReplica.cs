@@ -2,7 +2,7 @@ using AkkaKv.Network;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>A replica and the actor that feeds it. Used on the keyspace's turn.</summary>
+/// <summary>A replica and the actor that sends it the replication stream. Used only inside the keyspace actor.</summary>
 internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
 {
     /// <summary>
@@ -27,10 +27,7 @@ internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
         }
     }
 
-    /// <summary>
-    /// Sends the new part of the stream to a replica that clients wait for. If it is small, the socket thread sends it itself, once for all requests of its
-    /// round.
-    /// </summary>
+    /// <summary>Sends the new bytes of the replication stream to a replica that clients wait for. If they are few, the socket thread sends them itself, once per event loop iteration.</summary>
     public void SendSoon(INetwork network, long endOffset)
     {
         if (feed.Cursor is not { } cursor || endOffset - cursor.Offset > SentHereBytesMax)
@@ -44,7 +41,7 @@ internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
         }
     }
 
-    /// <summary>Runs outside the keyspace's turn. The flag is cleared first, so that bytes that this send misses schedule another send.</summary>
+    /// <summary>Runs outside the keyspace actor. The flag is cleared first, so that bytes that this send misses schedule another send.</summary>
     private void Send()
     {
         Interlocked.Exchange(ref _isSendPlanned, 0);

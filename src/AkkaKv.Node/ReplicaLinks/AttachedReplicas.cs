@@ -12,9 +12,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// The replicas attached to this node: their handshakes, the decisions on their PSYNCs, and the actors that feed them. Everything runs on the keyspace's turn.
-/// </summary>
+/// <summary>The replicas attached to this node: their handshakes, the decisions on their PSYNCs, and the actors that feed them. Everything runs inside the keyspace actor.</summary>
 internal sealed class AttachedReplicas
 {
     private const long ObserverBatchBytes = 256 * 1024;
@@ -169,10 +167,10 @@ internal sealed class AttachedReplicas
         }
     }
 
-    /// <summary>Resumes the PSYNC of a Redis replica after its dialect was probed.</summary>
-    /// <param name="feed">The state of the replica whose dialect was probed.</param>
-    /// <param name="dialect">The dialect that the probe found; null if the replica did not answer.</param>
-    /// <param name="request">The PSYNC request that waited for the dialect probe.</param>
+    /// <summary>Resumes the PSYNC of a Redis replica after probing which commands and data types it supports.</summary>
+    /// <param name="feed">The state of the Redis replica that was probed.</param>
+    /// <param name="dialect">The commands and data types that the replica supports; null if the replica did not answer.</param>
+    /// <param name="request">The PSYNC request that waited until the replica's supported commands were known.</param>
     public void BeginInDialect(ReplicaFeed feed, Dialect? dialect, PendingPsync request)
     {
         if (Find(feed.Number) is not { } replica)
@@ -282,7 +280,7 @@ internal sealed class AttachedReplicas
         }
     }
 
-    /// <summary>Releases the cursor of a feed whose actor has stopped.</summary>
+    /// <summary>Releases a replica's cursor on the replication stream after the replica's actor has stopped.</summary>
     public void Release(ReplicaFeed feed)
     {
         if (feed.Cursor is { } cursor)
@@ -309,10 +307,7 @@ internal sealed class AttachedReplicas
         Wake(observers: false);
     }
 
-    /// <summary>
-    /// Wakes the observers of the replication stream when due. They need the stream only at a checkpoint. In between it goes in large pieces, which spares the
-    /// master a send for each turn.
-    /// </summary>
+    /// <summary>Wakes the observers of the replication stream when due. They need the stream only at a checkpoint. In between it is sent in large chunks, which spares the master a send after each keyspace message.</summary>
     public void WakeObservers()
     {
         _observersWoken = (_history.Offset, Now);
@@ -339,12 +334,12 @@ internal sealed class AttachedReplicas
         }
     }
 
-    /// <summary>The error for a PSYNC, or null. While the dialect is unknown, only the quorum can refuse.</summary>
+    /// <summary>The error for a PSYNC, or null. While the replica's supported commands are unknown, only the quorum check can refuse it.</summary>
     private string? Refusal(string name, ReplicaHandshake handshake, Dialect? dialect, ReplicationId asked, long offset)
     {
         var decision = Decide(name, handshake, dialect ?? Dialect.Current, asked, offset);
 
-        // The quorum comes first: it must record every member's position, even if that member is refused for its dialect.
+        // The quorum check comes first: it must record every member's position, even if that member is refused for lacking a command or data type.
         return _quorum?.Refuses(handshake, decision) ?? Refusals.Refusal(name, dialect ?? Dialect.Current, decision);
     }
 
@@ -371,7 +366,7 @@ internal sealed class AttachedReplicas
 
     private void Serve(AttachedReplica replica, ReplicationId asked, long offset)
     {
-        // Decide on the PSYNC again: since the first decision, the backlog may have been started or a quorum mark appended.
+        // Decide on the PSYNC again: since the first decision, the backlog may have been started or an epoch announcement appended.
         var feed = replica.Feed;
         var decision = Decide(feed.Name, feed.Session.Handshake, feed.Dialect, asked, offset);
         _history.MarkIdShared();

@@ -5,10 +5,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// The full resynchronisations of the attached replicas: hosts <see cref="FullSyncQueue"/> on the keyspace's turn, takes the snapshots and hands
-/// their pieces to the actors of the replicas.
-/// </summary>
+/// <summary>The full resynchronisations of the attached replicas: hosts <see cref="FullSyncQueue"/> inside the keyspace actor, takes the snapshots and hands their pieces to the actors of the replicas.</summary>
 internal sealed class FullSyncCoordinator(
     ReplicationContext context, AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings, Func<int> streamDatabase)
 {

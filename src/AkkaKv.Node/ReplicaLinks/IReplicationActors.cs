@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Starts the keyspace's child actors, which send and receive replication data outside the keyspace. Used on the keyspace's turn.</summary>
+/// <summary>Starts the keyspace's child actors, which send and receive replication data outside the keyspace. Used only inside the keyspace actor.</summary>
 internal interface IReplicationActors
 {
     /// <summary>The mailbox of the keyspace actor. Safe from any thread.</summary>

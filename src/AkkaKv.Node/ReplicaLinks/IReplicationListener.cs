@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Callbacks from replication to the rest of the data node. Called on the keyspace's turn.</summary>
+/// <summary>Callbacks from replication to the rest of the data node. Called inside the keyspace actor.</summary>
 internal interface IReplicationListener
 {
     /// <summary>Whether clients wait for replies that only this node can give. A planned failover lets the node send those replies first.</summary>

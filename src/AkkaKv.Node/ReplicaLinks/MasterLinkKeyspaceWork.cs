@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Work that the link to the master asks the keyspace to do in a turn.</summary>
+/// <summary>A work item that the link to the master posts to the keyspace actor.</summary>
 internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int generation) : IKeyspaceWork
 {
     protected FollowedMaster Master { get; } = master;
@@ -43,7 +43,7 @@ internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int genera
     }
 }
 
-/// <summary>Commands from the master's stream, executed on the keyspace's turn. Each link has one instance, which is posted again for each batch.</summary>
+/// <summary>Commands from the master's stream, executed inside the keyspace actor. Each link has one instance, which is posted again for each batch.</summary>
 internal sealed class MasterCommandBatch(FollowedMaster master, int generation, MasterConnection connection) : IKeyspaceWork
 {
     /// <summary>The offset up to which the stream is applied, after the batch.</summary>

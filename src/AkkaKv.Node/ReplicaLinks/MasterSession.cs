@@ -6,10 +6,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The session in which a replica executes its master's stream. Used on the keyspace's turn.</summary>
+/// <summary>The session in which a replica executes its master's stream. Used only inside the keyspace actor.</summary>
 /// <param name="context">The data node's services that replication uses.</param>
 /// <param name="history">The node's replication history, to which the executed commands are appended.</param>
-/// <param name="quorum">Receives the quorum marks in the stream.</param>
+/// <param name="quorum">Receives the commands in the replication stream with which a master announces its epoch and quorum members.</param>
 /// <param name="offsets">Receives the master's requests for a confirmation.</param>
 /// <param name="giveUp">Closes the connection to the master, for the given reason.</param>
 internal sealed class MasterSession(

@@ -4,10 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// Recognises the commands and options that Redis 8 and Valkey propagate and a dialect lacks, one argument at a time. We never propagate them, but a node that
-/// follows such a server passes its stream on, and cannot rewrite it because the offsets must stay the same.
-/// </summary>
+/// <summary>Recognises, one argument at a time, the commands and options that Redis 8 and Valkey propagate and that a replica's server version lacks. We never propagate them, but a node that follows such a server passes its replication stream on, and cannot rewrite it because the offsets must stay the same.</summary>
 internal sealed class NewerSyntaxDetector(Dialect dialect)
 {
     /// <summary>The length to which words are cut. It is longer than every command name and option, so a cut word matches none.</summary>
@@ -39,10 +36,10 @@ internal sealed class NewerSyntaxDetector(Dialect dialect)
     /// <summary>The argument position of the command's first key.</summary>
     public int KeyIndex { get; private set; } = 1;
 
-    /// <summary>The option that the replica's dialect lacks; empty if the dialect lacks the whole command; null if it has everything read so far.</summary>
+    /// <summary>The option that the replica does not support; empty if it lacks the whole command; null if it supports everything read so far.</summary>
     public string? UnknownOption { get; private set; }
 
-    /// <summary>Starts checking a command against the replica's dialect.</summary>
+    /// <summary>Starts checking whether the replica supports a command.</summary>
     public void Begin(ReadOnlySpan<byte> command)
     {
         var name = Upper(command, stackalloc char[WordLengthMax]);

@@ -3,10 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// Maintains a node's replication stream apart from writes: pings, requests for confirmations, a new history after a divergence, and the shutdown. Used on the
-/// keyspace's turn.
-/// </summary>
+/// <summary>Maintains a node's replication stream apart from writes: pings, requests for confirmations, a new history after a divergence, and the shutdown. Used only inside the keyspace actor.</summary>
 internal sealed class OutgoingReplicationStream(
     ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, ShardQuorum quorum, StreamMaintenance upkeep)
 {
@@ -25,7 +22,7 @@ internal sealed class OutgoingReplicationStream(
     /// <summary>Whether the stream has ended, and a replica of this master has yet to confirm all of it.</summary>
     public bool HasLaggingReplica => _end is { } end && !master.IsFollowing && !replicas.Roster.HaveAll(end);
 
-    /// <summary>Schedules a REPLCONF GETACK to the replicas for the end of the turn.</summary>
+    /// <summary>Schedules a REPLCONF GETACK to the replicas for the end of the current keyspace message.</summary>
     public void RequestAcknowledgements() => _acksWanted = true;
 
     /// <summary>Appends the pending REPLCONF GETACK; see <see cref="WantsAcknowledgements"/>.</summary>

@@ -2,7 +2,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>FAILOVER as the keyspace performs it: hosts <see cref="FailoverCoordinator"/> on the keyspace's turn.</summary>
+/// <summary>FAILOVER as the keyspace performs it: hosts <see cref="FailoverCoordinator"/> inside the keyspace actor.</summary>
 internal sealed class PlannedFailover(ReplicationContext context, ReplicationHistory history, ReplicaRoster roster, ReplicationRole role,
     OutgoingReplicationStream stream, IReplicationListener listener)
 {

@@ -29,7 +29,7 @@ internal static class ReplicaDialect
         .. LoadedModules.Select(module => new[] { module.NewestCommand }),
     ];
 
-    /// <summary>Determines a replica's dialect from its handshake alone; null for a Redis server, which has to be probed.</summary>
+    /// <summary>Determines a replica's supported commands and data types from its handshake alone; null for a Redis server, which has to be probed.</summary>
     public static Dialect? Of(ReplicaHandshake handshake) => handshake switch
     {
         { IsObserver: true } => Dialect.Current,
@@ -40,14 +40,12 @@ internal static class ReplicaDialect
         { ValkeyMajorVersion: >= FirstValkeyWithFieldExpiry } => Dialect.Valkey9,
         { ValkeyMajorVersion: > 0 } => Dialect.Redis70,
 
-        // A tool such as redis-cli --rdb gets the full dialect, because a backup must contain every key.
+        // A tool such as redis-cli --rdb is assumed to support every data type, because a backup must contain every key.
         { ListeningPort: 0 } or { WantsRdbOnly: true } => Dialect.Current,
         _ => null,
     };
 
-    /// <summary>
-    /// The assumed dialect of a Redis that could not be probed. No version implies modules, so none are assumed. Only 8.8, if assumed, has vector sets.
-    /// </summary>
+    /// <summary>The commands and data types assumed for a Redis that could not be probed. No version implies modules, so none are assumed. Only 8.8, if assumed, has vector sets.</summary>
     public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
     {
         if (assumeNewest)
@@ -58,7 +56,7 @@ internal static class ReplicaDialect
         return handshake.OffersRdbChannel ? Dialect.Redis74 : Dialect.Redis70;
     }
 
-    /// <summary>Probes a Redis for its dialect. <paramref name="answered"/> is called on any thread, with null if there is no usable answer.</summary>
+    /// <summary>Probes a Redis for the commands and data types that it supports. <paramref name="answered"/> is called on any thread, with null if there is no usable answer.</summary>
     public static void Ask(Machine machine, string host, int port, TlsContext? tls, Action<Dialect?> answered)
     {
         var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, Questions) with
@@ -69,7 +67,7 @@ internal static class ReplicaDialect
         RespCall.Start(machine.Network, machine.Workers, request, outcome => answered(OfReplies(outcome.Replies)));
     }
 
-    /// <summary>The dialect of a Redis that has given these replies to <see cref="Ask"/>; null if they are not usable.</summary>
+    /// <summary>The commands and data types that a Redis supports, judged by its replies to <see cref="Ask"/>; null if the replies are not usable.</summary>
     public static Dialect? OfReplies(IReadOnlyList<byte[]> replies) =>
         replies.Count == Questions.Length && replies is [var fields, var streams, var foreign, var wait, var vectors, ..] && MayBeRedisReplica(foreign, wait)
             ? Of(Knows(fields), Knows(streams), KnowsModuleCommand(vectors), replies.TakeLast(LoadedModules.Length).All(reply => KnowsModuleCommand(reply)))
@@ -83,7 +81,7 @@ internal static class ReplicaDialect
         {
             (false, _) => hasModules ? Dialect.Redis70WithModules : Dialect.Redis70,
 
-            // Redis 8 can be built without vector sets. Such a replica gets the dialect of Redis 7.4.
+            // Redis 8 can be built without vector sets. Such a replica is treated as Redis 7.4.
             (true, not null) when !hasVectorSets => hasModules ? Dialect.Redis74WithModules : Dialect.Redis74,
             (true, false) => hasModules ? Dialect.Redis80WithModules : Dialect.Redis80,
             (true, true) => hasModules ? Dialect.Redis88WithModules : Dialect.Redis88,

@@ -39,7 +39,7 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     /// <summary>Forty random characters that end the snapshot.</summary>
     public string EndMark { get; } = endMark;
 
-    /// <summary>The replica's feeder, once it has begun to send the replication stream; null before.</summary>
+    /// <summary>The sender of the replica's replication stream, once it has begun to send; null before.</summary>
     public ReplicaFeeder? Streamer
     {
         get => _streamer;
@@ -88,7 +88,7 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     public void ClearWakeFlag() => Interlocked.Exchange(ref _isAwake, 0);
 }
 
-/// <summary>A PSYNC that waits until the replica's dialect is known.</summary>
+/// <summary>A PSYNC that waits until it is known which commands and data types the replica supports.</summary>
 /// <param name="Asked">The replica's replication id; none if it has no history.</param>
 /// <param name="Offset">The replica's offset.</param>
 /// <param name="IsTakeover">Whether the replica has handed its master role to this node, and would take the role back after an error.</param>

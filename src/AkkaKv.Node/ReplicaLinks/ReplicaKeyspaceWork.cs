@@ -24,7 +24,7 @@ internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspa
         public override void Execute(KeyspaceTurn turn) => Replicas.SyncsOf(feed).Ready(feed);
     }
 
-    /// <summary>The probe for a Redis replica's dialect has finished.</summary>
+    /// <summary>Reports the result of probing which commands and data types a Redis replica supports.</summary>
     internal sealed class DialectProbeFinished(AttachedReplicas replicas, ReplicaFeed feed, Dialect? dialect, PendingPsync request)
         : ReplicaKeyspaceWork(replicas)
     {
@@ -44,7 +44,7 @@ internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspa
         public override void Execute(KeyspaceTurn turn) => Replicas.FullSyncs.Clear(snapshot);
     }
 
-    /// <summary>Reports that a replica's actor has ended and no longer uses the replica's feed.</summary>
+    /// <summary>Reports that a replica's actor has ended and no longer uses the state that it shares with the keyspace.</summary>
     internal sealed class ReplicaActorStopped(AttachedReplicas replicas, ReplicaFeed feed) : ReplicaKeyspaceWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.Release(feed);

@@ -15,10 +15,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// Replication as the engine and the data node see it. It builds the parts, passes each call to the right one, and fixes their order within a turn. Used on the
-/// keyspace's turn.
-/// </summary>
+/// <summary>Replication as the engine and the data node see it. It builds the replication components, passes each call to the right one, and fixes the order in which they run for each keyspace message. Used only inside the keyspace actor.</summary>
 internal sealed class ReplicationController : IReplicationControl, IReplicationStream, IQuorumHost
 {
     private readonly ReplicationContext _context;
@@ -70,7 +67,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _master.FailoverAnswered += _failover.Answered;
     }
 
-    /// <summary>The node's part in the quorum of its shard.</summary>
+    /// <summary>This node's membership in the write quorum of its shard.</summary>
     public ShardQuorum Quorum { get; }
 
     /// <summary>The cluster id that this node reports; see <see cref="ClusterIds"/>.</summary>
@@ -194,10 +191,10 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="ReplicationRole.ConfirmMaster"/>
     public void ConfirmMaster() => _role.ConfirmMaster();
 
-    /// <summary>At the start of a keyspace turn, checks whether this master may write in that turn.</summary>
+    /// <summary>Before each keyspace message, checks whether this master may write while handling it.</summary>
     public void BeginTurn() => _role.RefreshWriteRight();
 
-    /// <summary>Ends a turn: delivers its events and sends the new part of the stream.</summary>
+    /// <summary>After each keyspace message, delivers the replication events and sends the new bytes of the replication stream.</summary>
     public void EndTurn(long nowMs)
     {
         if (_stream.WantsAcknowledgements && _failover.MayAskForConfirmation())
@@ -229,7 +226,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="AttachedReplicas.WakeObservers"/>
     public void WakeObservers() => _replicas.WakeObservers();
 
-    /// <summary>At the end of a turn, records the offset that the append-only file has reached (null: no file) and its durability level.</summary>
+    /// <summary>After each keyspace message, records the offset that the append-only file has reached (null: no file) and its durability level.</summary>
     public void SetKept((long? Offset, DurabilityLevel By) kept)
     {
         if (!Quorum.IsOn)
@@ -241,7 +238,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _master.SetKept(kept.Offset);
     }
 
-    /// <summary>At the end of a turn, records the fsynced offset; null without an append-only file.</summary>
+    /// <summary>After each keyspace message, records the fsynced offset; null without an append-only file.</summary>
     public void SetFsynced(long? offset) => _master.SetFsynced(offset);
 
     /// <summary>Runs replication's periodic work; call several times a second.</summary>

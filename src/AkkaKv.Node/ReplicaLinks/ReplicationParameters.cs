@@ -4,7 +4,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Applies CONFIG SET to the parts of replication. Used on the keyspace's turn.</summary>
+/// <summary>Applies CONFIG SET to the parts of replication. Used only inside the keyspace actor.</summary>
 internal sealed class ReplicationParameters(
     ReplicationHistory history, StreamMaintenance upkeep, AttachedReplicas replicas, FollowedMaster master, MasterConnectOptions access, ShardQuorum quorum)
 {

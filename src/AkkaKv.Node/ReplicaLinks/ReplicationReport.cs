@@ -7,7 +7,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>Builds the replication facts for INFO, ROLE and the metrics.</summary>
 internal static class ReplicationReport
 {
-    /// <summary>Collects the node's replication facts; call on the keyspace's turn.</summary>
+    /// <summary>Collects the node's replication facts; call inside the keyspace actor.</summary>
     /// <param name="history">The node's replication history.</param>
     /// <param name="replicas">The node's attached replicas.</param>
     /// <param name="master">The master that the node follows; null if the node is a master.</param>

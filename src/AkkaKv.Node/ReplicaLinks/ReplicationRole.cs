@@ -7,7 +7,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Makes the node a master or a replica, and changes its history, links and right to write accordingly. Used on the keyspace's turn.</summary>
+/// <summary>Makes the node a master or a replica, and changes its history, links and right to write accordingly. Used only inside the keyspace actor.</summary>
 internal sealed class ReplicationRole(
     ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, MasterConnectOptions access,
     MasterWriteGuard right, IReplicationListener listener)
@@ -127,9 +127,7 @@ internal sealed class ReplicationRole(
         listener.StatusChanged();
     }
 
-    /// <summary>
-    /// Makes the engine recheck its blocked clients at the end of the turn. It cannot do so within a command, because those clients execute commands.
-    /// </summary>
+    /// <summary>Makes the engine recheck its blocked clients after the current keyspace message. It cannot do so within a command, because those clients execute commands.</summary>
     public void NoteChange() => _hasChanged = true;
 
     /// <summary>Whether <see cref="NoteChange"/> has asked for a recheck of the blocked clients since the last call.</summary>

@@ -4,10 +4,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>
-/// One BGSAVE. It serialises pieces of the RDB on the keyspace's turn, between requests, and another thread writes them. It posts itself to the keyspace to
-/// continue.
-/// </summary>
+/// <summary>One BGSAVE. It serialises pieces of the RDB inside the keyspace actor, between requests, and another thread writes them. It posts itself to the keyspace to continue.</summary>
 internal sealed class BackgroundSave : IKeyspaceWork
 {
     private readonly SnapshotDump _dump;
@@ -24,7 +21,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
     /// <param name="file">The RDB file to write.</param>
     /// <param name="keyspace">The keyspace's mailbox.</param>
     /// <param name="changes">The keyspace's change count when the snapshot began.</param>
-    /// <param name="finished">Called on the keyspace's turn when the background save ends, with an error text or null.</param>
+    /// <param name="finished">Called inside the keyspace actor when the background save ends, with an error text or null.</param>
     public BackgroundSave(Machine machine, SnapshotDump dump, RdbFile file, IMailbox keyspace, long changes, Action<BackgroundSave, string?> finished)
     {
         (_dump, _keyspace, Changes, _finished) = (dump, keyspace, changes, finished);

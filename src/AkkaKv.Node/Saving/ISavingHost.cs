@@ -16,7 +16,7 @@ internal interface ISavingHost
     /// <summary>Whether a client or the master waits for an fsync.</summary>
     bool AwaitsFsync { get; }
 
-    /// <summary>Whether the node counts in a quorum, which relies on the data that it has confirmed.</summary>
+    /// <summary>Whether the node is a member of a write quorum, which relies on the data that the node has confirmed.</summary>
     bool HasQuorum { get; }
 
     /// <summary>The replication position to note in the append-only file; null without a quorum.</summary>

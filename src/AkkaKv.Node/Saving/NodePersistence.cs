@@ -11,7 +11,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Saves a node's data to its RDB file: on command, at save points and at shutdown. Used on the keyspace's turn.</summary>
+/// <summary>Saves a node's data to its RDB file: on command, at save points and at shutdown. Used only inside the keyspace actor.</summary>
 internal sealed class NodePersistence
 {
     /// <summary>The delay before the next save after a failed one, as in Redis.</summary>

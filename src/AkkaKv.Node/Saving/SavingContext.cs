@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Saving;
 /// <summary>The services shared by the classes that save and load one node's data.</summary>
 /// <param name="Host">The data node whose data are saved and loaded.</param>
 /// <param name="Machine">The data node's clock, disk and worker threads.</param>
-/// <param name="Keyspace">The mailbox through which work runs on the keyspace's turn.</param>
+/// <param name="Keyspace">The mailbox through which work runs inside the keyspace actor.</param>
 /// <param name="Log">The data node's log.</param>
 internal sealed record SavingContext(ISavingHost Host, Machine Machine, IMailbox Keyspace, ILog Log)
 {

@@ -12,17 +12,13 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>
-/// Loads a node's files before it serves. The data go into a separate store; the node then adopts them with their replication history, and only then follows
-/// its master. A file that cannot be loaded aborts the start, unless <see cref="DamagedFileHandler"/> moves it aside. A shutdown cancels the load. Everything
-/// but the loading runs on the keyspace's turn.
-/// </summary>
+/// <summary>Loads a node's files before it serves. The data go into a separate store; the node then adopts them with their replication history, and only then follows its master. A file that cannot be loaded aborts the start, unless <see cref="DamagedFileHandler"/> moves it aside. A shutdown cancels the load. Everything but the loading runs inside the keyspace actor.</summary>
 /// <param name="context">The data node's services for saving and loading.</param>
 /// <param name="persistence">The node's RDB file.</param>
 /// <param name="aof">The node's append-only file.</param>
 /// <param name="settings">The node's persistence settings.</param>
 /// <param name="replication">Receives the replication history of the loaded data.</param>
-/// <param name="ended">Called on the keyspace's turn when the load has succeeded or failed.</param>
+/// <param name="ended">Called inside the keyspace actor when the load has succeeded or failed.</param>
 internal sealed class StartupLoad(
     SavingContext context, NodePersistence persistence, NodeAof aof, NodeSettings settings, ReplicationController replication, Action ended)
 {
@@ -123,7 +119,7 @@ internal sealed class StartupLoad(
         return null;
     }
 
-    /// <summary>Calls back on the keyspace's turn when the load has ended, with its error or null.</summary>
+    /// <summary>Calls back inside the keyspace actor when the load has ended, with its error or null.</summary>
     public void Await(Action<Exception?> answer)
     {
         if (_hasEnded)

@@ -52,7 +52,7 @@ internal sealed class SentinelProfile
     /// <summary>The timings that SENTINEL DEBUG changes.</summary>
     public SentinelTimings Timings { get; set; }
 
-    /// <summary>The cluster id that this sentinel claims; see <see cref="ClusterIds"/>.</summary>
+    /// <summary>The cluster id that this sentinel reports as its own; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId { get; set; }
 
     /// <summary>The port that the sentinel listens on; null until it does.</summary>

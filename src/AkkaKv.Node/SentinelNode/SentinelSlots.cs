@@ -68,7 +68,7 @@ internal sealed class SentinelSlots(
     /// </summary>
     /// <param name="announcement">The announcement of the other process.</param>
     /// <param name="node">The announcing node's actor.</param>
-    /// <param name="clusterId">The cluster id that this sentinel claims.</param>
+    /// <param name="clusterId">The cluster id that this sentinel reports as its own.</param>
     public void Hear(NodeAnnouncement announcement, IMailbox node, string clusterId)
     {
         if (announcement.EffectiveWitness is not { } witness || agreement.Witnesses is not { } witnesses)

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>Runs each master's monitor in an actor of its own.</summary>
 internal interface IMonitorHost
 {
-    /// <summary>Starts an actor, which creates the monitor in its own turn.</summary>
+    /// <summary>Starts an actor for one master. The monitor is created inside that actor.</summary>
     IMailbox Start(string masterName, Func<MasterMonitor> create);
 
     /// <summary>Stops a monitor's actor permanently.</summary>

@@ -37,7 +37,7 @@ internal sealed class AofFileReader
     /// <summary>Where the next checksum line is expected; null: the commands here may have none.</summary>
     public long? NextBlockAt { get; set; }
 
-    /// <summary>Whether a block is expected at an offset, is the last one, and lacks a sector.</summary>
+    /// <summary>Whether the checksummed block expected at this offset is a torn write: it is the file's last block and lacks a disk sector.</summary>
     /// <exception cref="IOException">The append-only file cannot be read.</exception>
     public bool IsTornAt(long offset) => offset == NextBlockAt && TornBlockDetector.IsAt(_file, offset);
 

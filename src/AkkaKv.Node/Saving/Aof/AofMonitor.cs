@@ -3,7 +3,7 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Reports errors, stalls and latency of the append-only file's disk to the operator. Used on the keyspace's turn.</summary>
+/// <summary>Reports errors, stalls and latency of the append-only file's disk to the operator. Used only inside the keyspace actor.</summary>
 internal sealed class AofMonitor(ILog log)
 {
     private string? _shownError;

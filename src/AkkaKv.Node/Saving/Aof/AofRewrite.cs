@@ -6,14 +6,11 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// Rewrites the append-only file without a fork. A snapshot is written as the new base between requests, as BGSAVE does, while new commands go to a new
-/// increment. The manifest is replaced when the base is complete, so a failed rewrite leaves the files loadable. Used on the keyspace's turn.
-/// </summary>
+/// <summary>Rewrites the append-only file without a fork. A snapshot is written as the new base file between requests, as BGSAVE does, while new commands go to a new incremental file. The manifest is replaced when the base file is complete, so a failed rewrite leaves the files loadable. Used only inside the keyspace actor.</summary>
 /// <param name="context">The data node's services for saving and loading.</param>
 /// <param name="directory">The directory with the append-only file's manifest, base and increments.</param>
 /// <param name="schedule">Records the outcome of each attempt to rewrite the append-only file.</param>
-/// <param name="switched">Called when the stream goes on in a new increment.</param>
+/// <param name="switched">Called when commands begin to go to a new incremental append-only file.</param>
 /// <param name="finished">Called at the end of a rewrite that was not cancelled, with whether it succeeded.</param>
 internal sealed class AofRewrite(
     SavingContext context, AofDirectory directory, RewriteSchedule schedule, Action switched, Action<RewriteKind, bool> finished)

@@ -6,9 +6,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// The keyspace's end of the command stream to the append-only file. Appended commands wait in memory for the writer. Used on the keyspace's turn.
-/// </summary>
+/// <summary>The keyspace's end of the command stream to the append-only file. Appended commands wait in memory for the writer. Used only inside the keyspace actor.</summary>
 internal sealed class AofStream
 {
     /// <summary>If one disk operation takes longer than this while replies wait for it, a warning is logged.</summary>
@@ -67,10 +65,7 @@ internal sealed class AofStream
     public bool IsStalled =>
         EndOffset > _writer.Written && _writer.BusySinceMs is var since and not 0 && _clock.MonotonicMs - since > StallMs;
 
-    /// <summary>
-    /// Whether a reply must wait. A client that wrote is answered when the system has the write: then the death of the process loses nothing. With
-    /// <c>always</c> the disk must have it, and readers wait for that, too.
-    /// </summary>
+    /// <summary>Whether a reply must wait for the append-only file. A client that wrote is answered once the operating system has the write, so that a crash of the process loses nothing. With <c>appendfsync always</c> the write must be fsynced, and readers wait for that too.</summary>
     /// <param name="isAfterWrite">Whether the reply belongs to a request that wrote, or follows one.</param>
     public bool HoldsReplies(bool isAfterWrite) => (isAfterWrite || (IsAlways && _writer.Error is null)) && EndOffset > AnswerableOffset;
 
@@ -117,7 +112,7 @@ internal sealed class AofStream
         _writer.Release(_notedAt);
     }
 
-    /// <summary>At the end of a turn, wakes the append-only file's writer if there are new bytes.</summary>
+    /// <summary>After each keyspace message, wakes the append-only file's writer if there are new bytes.</summary>
     public void EndTurn()
     {
         if (_wokenAt == _queue.EndOffset || _writer.Written == _queue.EndOffset)
@@ -151,7 +146,7 @@ internal sealed class AofStream
         _writer.Add(new AofWriterAction.NotifyWhenFsynced(EndOffset, () => done(problem)));
     }
 
-    /// <summary>Called when a new base has replaced the files from before the last <see cref="SwitchTo"/>, which repairs their failed fsyncs.</summary>
+    /// <summary>Called when a new AOF base file has replaced the files from before the last <see cref="SwitchTo"/>, so that their failed fsyncs no longer matter.</summary>
     public void Rewritten() => _doubtsSettled = _doubtsAtSwitch;
 
     /// <summary>Ends the stream of commands. The writer closes the append-only file once it is fsynced.</summary>

@@ -3,10 +3,7 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// Connects the keyspace's turns with the open <see cref="AofStream"/>: hands each turn's commands to the writer, and passes the writer's progress on to the
-/// clients, the master and the quorum that wait for it. Used on the keyspace's turn.
-/// </summary>
+/// <summary>Connects the keyspace with the open <see cref="AofStream"/>: hands the commands of each keyspace message to the writer, and passes the writer's progress on to the clients, the master and the quorum that wait for it. Used only inside the keyspace actor.</summary>
 internal sealed class AofTurnCoordinator
 {
     /// <summary>How long a shutdown waits for the disk.</summary>
@@ -114,7 +111,7 @@ internal sealed class AofTurnCoordinator
     }
 
     /// <summary>Runs the periodic work of the append-only file's stream; call several times a second.</summary>
-    /// <param name="nowMs">The time of the current keyspace turn, in milliseconds.</param>
+    /// <param name="nowMs">The time at which the keyspace handles its current message, in milliseconds.</param>
     /// <param name="isFsyncSuspended">Whether <c>no-appendfsync-on-rewrite</c> applies now.</param>
     public void Cron(long nowMs, bool isFsyncSuspended)
     {
@@ -128,8 +125,8 @@ internal sealed class AofTurnCoordinator
         OnProgress();
     }
 
-    /// <summary>At the end of a turn, hands the turn's commands to the writer.</summary>
-    /// <param name="replicationOffset">The replication offset after the turn.</param>
+    /// <summary>After each keyspace message, hands its commands to the append-only file's writer.</summary>
+    /// <param name="replicationOffset">The replication offset after the keyspace message.</param>
     /// <param name="isComplete">Whether the append-only files have all data from before the current stream began.</param>
     public void EndTurn(long replicationOffset, bool isComplete)
     {
@@ -174,7 +171,7 @@ internal sealed class AofTurnCoordinator
             stream.EndTurn();
         }
 
-        // The writer reports an error only once, and it may have failed since the turn began.
+        // The writer reports an error only once, and it may have failed since the current keyspace message began.
         if (!_commits.IsEmpty && stream.Writer.Error is not null)
         {
             _commits.ReleaseReady();
@@ -204,7 +201,7 @@ internal sealed class AofTurnCoordinator
         return error;
     }
 
-    /// <summary>With <c>appendfsync always</c>, fsyncs the clients' writes in a separate turn and sends their replies.</summary>
+    /// <summary>With <c>appendfsync always</c>, fsyncs the clients' writes as a separate keyspace message and sends their replies.</summary>
     private void Fsync()
     {
         if (Stream is not { } stream)

@@ -1,9 +1,6 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// The reply holds that CHECKPOINT MARK begins, numbered in their order. A reply waits only for the holds that began before it, so overlapping holds cannot
-/// starve a client.
-/// </summary>
+/// <summary>The periods in which CHECKPOINT MARK holds back replies for a backup, numbered in their order. A reply waits only for the periods that began before it, so overlapping periods cannot starve a client.</summary>
 internal sealed class CheckpointHolds
 {
     private readonly List<(long Number, Func<bool> HasLaterWrites)> _active = [];

@@ -1,9 +1,6 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// Translates the progress of the append-only file into a replication offset, using pairs of both offsets recorded at the ends of turns. Not every turn is
-/// recorded, so the result may lag by at most the commands executed during one disk operation.
-/// </summary>
+/// <summary>Translates the progress of the append-only file into a replication offset, using pairs of both offsets recorded after keyspace messages. Not every pair is recorded, so the result may lag by at most the commands executed during one disk operation.</summary>
 internal sealed class FsyncedOffsets
 {
     private const int PairsMax = 64;
@@ -14,9 +11,9 @@ internal sealed class FsyncedOffsets
     /// <summary>The replication offset up to which all writes are persisted.</summary>
     public long Reached { get; private set; }
 
-    /// <summary>Records the append-only file's offset and the replication offset at the end of a turn.</summary>
+    /// <summary>Records the append-only file's offset and the replication offset after each keyspace message.</summary>
     /// <param name="file">The end offset of the append-only file's stream.</param>
-    /// <param name="replication">The replication offset at the end of the turn.</param>
+    /// <param name="replication">The replication offset after the current keyspace message.</param>
     /// <param name="fsynced">The offset up to which the file's stream is persisted.</param>
     public void Note(long file, long replication, long fsynced)
     {

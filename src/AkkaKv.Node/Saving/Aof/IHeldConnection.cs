@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>A client's connection whose replies wait in the <see cref="CommitGate"/>. Called on the keyspace's turn.</summary>
+/// <summary>A client's connection whose replies wait in the <see cref="CommitGate"/>. Called inside the keyspace actor.</summary>
 internal interface IHeldConnection
 {
     /// <summary>Replaces the waiting replies by an error. <see cref="ReleaseHeld"/> follows.</summary>

@@ -6,7 +6,7 @@ internal interface IReplyQuorum
     /// <summary>Whether the shard has a quorum.</summary>
     bool IsOn { get; }
 
-    /// <summary>Whether this turn serves clients as the quorum's leader.</summary>
+    /// <summary>Whether the node serves clients as the quorum's master during the current keyspace message.</summary>
     bool ServesByLease { get; }
 
     /// <summary>Whether a reply sent now could show data that no majority has, or that another master may have changed.</summary>

@@ -5,10 +5,7 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// The append-only file of a node: whether it is on, which file takes the stream of commands, and when it is rewritten. <see cref="AofState"/> lists the
-/// states. Used on the keyspace's turn.
-/// </summary>
+/// <summary>The append-only file of a node: whether it is on, which file takes the stream of commands, and when it is rewritten. <see cref="AofState"/> lists the states. Used only inside the keyspace actor.</summary>
 internal sealed class NodeAof
 {
     private readonly SavingContext _context;
@@ -42,7 +39,7 @@ internal sealed class NodeAof
     /// <summary>Whether <c>appendonly</c> is on, even if the base is not complete yet.</summary>
     public bool IsEnabled => _state != AofState.Off;
 
-    /// <summary>Whether the first base is being written. The append-only file cannot be loaded without it.</summary>
+    /// <summary>Whether the first base snapshot is being written. The append-only file cannot be loaded without it.</summary>
     public bool IsWritingBase => _state == AofState.AwaitsBase && _rewrite.IsRunning;
 
     /// <summary>The error for writing clients while the file cannot be written; otherwise null.</summary>
@@ -66,7 +63,7 @@ internal sealed class NodeAof
     /// </summary>
     public (long? Offset, DurabilityLevel By) Kept => !IsComplete || _context.Host.GetAofPosition() is null ? (null, DurabilityLevel.Memory) : _feed.Kept;
 
-    /// <summary>Continues appending to the last increment after the data were loaded from the files.</summary>
+    /// <summary>Continues appending to the last incremental append-only file after the data were loaded.</summary>
     public void Continue(IAofFile increment)
     {
         _state = AofState.On;
@@ -141,17 +138,14 @@ internal sealed class NodeAof
         }
     }
 
-    /// <summary>
-    /// Decides at the start of a turn whether writes are refused. This stays fixed for the turn, so that the reply to a write is never mistaken for one that
-    /// need not wait when a disk error appears or clears meanwhile.
-    /// </summary>
+    /// <summary>Decides before each keyspace message whether writes are refused. This stays fixed while the message is handled, so that the reply to a write is never mistaken for one that need not wait when a disk error appears or clears meanwhile.</summary>
     public void BeginTurn()
     {
         _errorOfTurn = _state == AofState.On ? Stream?.Writer.Error : null;
         Commits.AreWritesRefused = _errorOfTurn is not null;
     }
 
-    /// <summary>At the end of a turn, hands the turn's commands to the writer.</summary>
+    /// <summary>After each keyspace message, hands its commands to the append-only file's writer.</summary>
     public void EndTurn(long replicationOffset) => _feed.EndTurn(replicationOffset, IsComplete);
 
     /// <summary>Has the writer report its progress, because a client waits for an fsync.</summary>
@@ -228,7 +222,7 @@ internal sealed class NodeAof
             return null;
         }
 
-        // A running rewrite without an increment would otherwise replace the base that begins here.
+        // Cancel a running AOF rewrite that has no incremental file; it would otherwise replace the base file that is begun here.
         _rewrite.Cancel();
         _state = AofState.AwaitsBase;
         if (IsSaving || _context.Engine.Propagation.IsInGroup)
@@ -292,7 +286,7 @@ internal sealed class NodeAof
             return false;
         }
 
-        // The old increment must also end with a replication position.
+        // The old incremental append-only file must also end with a replication position.
         if (kind == RewriteKind.Continued)
         {
             _feed.AppendPosition();
@@ -310,7 +304,7 @@ internal sealed class NodeAof
             Open(fresh);
         }
 
-        // The new increment begins with no database selected.
+        // The new incremental append-only file begins with no database selected.
         _context.Engine.Propagation.ForgetSelectedDatabase();
         return true;
     }
@@ -340,7 +334,7 @@ internal sealed class NodeAof
 
         if (!succeeded && kind == RewriteKind.Fresh)
         {
-            // An AOF increment without its base is useless. The next attempt begins a new increment.
+            // An incremental append-only file is useless without its base file. The next attempt begins a new incremental file.
             _feed.Close();
             _directory.DropFresh();
             _schedule.IsScheduled = _state == AofState.AwaitsBase;
