@@ -25,10 +25,7 @@ internal sealed class FullSyncCoordinator(
 
     private long Now => context.MonotonicMs;
 
-    /// <summary>
-    /// Queues a replica for a full resynchronisation. It gets a snapshot of its own if it needs the length in advance (it does not understand end marks) or
-    /// wants only a part of the data.
-    /// </summary>
+    /// <summary>Queues a replica for a full resynchronisation. It gets a snapshot of its own if it needs the length in advance (it does not support the EOF marker) or wants only a part of the data.</summary>
     public void Ask(ReplicaFeed feed)
     {
         var handshake = feed.Session.Handshake;

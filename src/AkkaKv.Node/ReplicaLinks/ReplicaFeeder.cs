@@ -166,7 +166,7 @@ internal sealed class ReplicaFeeder
         Pump();
     }
 
-    /// <summary>A replica that does not understand end marks needs the length first, so its snapshot is sent only when it is complete.</summary>
+    /// <summary>A replica that does not support the EOF marker needs the length first, so its snapshot is sent only when it is complete.</summary>
     private void BeginSnapshot()
     {
         if (_feed.Session.Handshake.UnderstandsEndMark)

@@ -5,7 +5,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Work that a replica's actor asks the keyspace to do in a turn.</summary>
+/// <summary>A work item that a replica's actor posts to the keyspace actor.</summary>
 internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspaceWork
 {
     protected AttachedReplicas Replicas { get; } = replicas;
