@@ -3,7 +3,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>Secrets that are probably not what their author meant. No output shows a secret, so nothing else would reveal the mistake.</summary>
+/// <summary>Warns about configured secrets that are probably mistakes. No output shows a secret, so nothing else would reveal the mistake.</summary>
 internal static partial class SecretWarnings
 {
     /// <summary>Returns one warning for each suspicious secret, without any part of the secret.</summary>

@@ -2,10 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network;
 
-/// <summary>
-/// A pool of receive buffers. Idle connections hold none, so each thread needs only one, which stays in the CPU cache. A batch that another thread finishes
-/// takes its buffer there; a shared pool brings it back.
-/// </summary>
+/// <summary>A pool of receive buffers. Idle connections hold none, so each thread needs only one, which stays in the CPU cache. If another thread finishes a batch of requests, the buffer comes back through a shared pool.</summary>
 internal static class ReceiveBuffers
 {
     /// <summary>The size of a buffer, in bytes.</summary>

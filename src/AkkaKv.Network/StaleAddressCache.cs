@@ -4,9 +4,7 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>
-/// Stands in for a name server that is silent or failing, with its last answer for each name (as in RFC 8767). A name server that answers always wins.
-/// </summary>
+/// <summary>Keeps the last DNS answer for each name, for use while the name server is silent or failing (as in RFC 8767). A fresh answer always takes precedence.</summary>
 /// <param name="lookups">Resolves host names through the name server.</param>
 /// <param name="patience">How long to wait for a fresh answer when an earlier one is known.</param>
 internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)

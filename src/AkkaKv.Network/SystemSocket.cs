@@ -17,7 +17,7 @@ public sealed class SystemSocket : ConnectedSocket
     private readonly TlsSession? _clientTls;
     private readonly TlsContext? _serverTls;
 
-    /// <summary>.NET watches a socket from its first asynchronous operation on. A second watch by our own threads would only cost time.</summary>
+    /// <summary>.NET polls a socket from its first asynchronous operation on. Polling it on our own threads too would only cost time.</summary>
     private readonly bool _isWatched;
 
     private SystemSocket(Socket socket, TlsSession? clientTls, TlsContext? serverTls, bool isWatched) =>

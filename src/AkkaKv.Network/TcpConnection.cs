@@ -19,7 +19,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>An incomplete request of up to this many bytes is moved to a small array while the rest is awaited.</summary>
     private const int KeptInputMax = 4 * 1024;
 
-    /// <summary>Receives that complete at once, in a row, before the thread is given back to its other sockets.</summary>
+    /// <summary>After this many consecutive receives that complete at once, the connection yields its thread to other sockets.</summary>
     private const int ReceivesBeforeYield = 16;
 
     /// <summary>This many input bytes count as one more receive before yielding, because executing a long pipeline takes more time than receiving it.</summary>
@@ -28,9 +28,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>The largest initial buffer for a connection that has needed more than the standard size before.</summary>
     private const int RoomWantedMax = 256 * 1024;
 
-    /// <summary>
-    /// The most bytes of one receive into external memory. Such a receive counts as a quarter of the receives allowed before the thread yields.
-    /// </summary>
+    /// <summary>The most bytes of one receive into memory that the subclass supplies. Such a receive counts as a quarter of the receives allowed before the thread yields.</summary>
     private const int ElsewhereAtOnceMax = 256 * 1024;
 
     private readonly ConnectedSocket _socket;
@@ -198,7 +196,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
     }
 
-    /// <summary>The first half of <see cref="Send"/>. If it returns true, nothing leaves until the caller calls <see cref="SendLoop"/>.</summary>
+    /// <summary>Queues output without sending it. If it returns true, the caller must call <see cref="SendLoop"/>; nothing is sent until then.</summary>
     protected bool Enqueue(OutputBuffer output)
     {
         lock (_sendLock)

@@ -8,7 +8,7 @@ namespace AkkaKv.Server;
 /// </summary>
 internal static class SocketTuning
 {
-    /// <summary>Socket events are dispatched on one thread for this many processors: the keyspace runs on those threads and uses one at a time.</summary>
+    /// <summary>The number of processors per socket thread. Commands run on the socket threads, but on only one of them at a time.</summary>
     private const int ProcessorsPerThread = 2;
 
     private const int ThreadCountMax = 8;

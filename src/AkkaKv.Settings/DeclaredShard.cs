@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>One master with its replicas, of several that share the keys: an item of <c>akkakv.shards</c>.</summary>
+/// <summary>A shard as declared in <c>akkakv.shards</c>: one master with its replicas.</summary>
 /// <param name="Name">The name under which the sentinels watch the shard's master: shard1, shard2 and so on.</param>
 /// <param name="Nodes">The announced addresses of the shard's data nodes. The first node is the master at the very first start.</param>
 public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)

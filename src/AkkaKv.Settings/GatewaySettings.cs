@@ -50,7 +50,7 @@ public sealed record GatewaySettings
     /// <summary>The passwords of users that have a <c>password-file</c>, by name. They are not in <see cref="UserLines"/>.</summary>
     public required IReadOnlyDictionary<string, RotatingSecret> UserPasswords { get; init; }
 
-    /// <summary>rename-command: the commands by the names that clients call them by.</summary>
+    /// <summary>The command table with the names that clients must use, after rename-command is applied.</summary>
     public CommandTable Commands { get; init; } = CommandTable.Default;
 
     /// <summary>The output buffer limit for normal clients (client-output-buffer-limit normal).</summary>

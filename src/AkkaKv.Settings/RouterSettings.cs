@@ -36,10 +36,10 @@ public sealed record RouterSettings
     /// <summary>The limit on one client's waiting request bytes; above it, the router stops reading from that client.</summary>
     public required long ParkBytes { get; init; }
 
-    /// <summary>A client for which the router holds more bytes is disconnected.</summary>
+    /// <summary>A client is disconnected if the router buffers more than this many bytes for it.</summary>
     public long ClientBytes { get; init; } = 2L << 30;
 
-    /// <summary>While the router holds more bytes for all clients together, it disconnects the largest.</summary>
+    /// <summary>While the router buffers more than this many bytes for all clients together, it disconnects the client with the most.</summary>
     public long MaxBytes { get; init; } = 4L << 30;
 
     /// <summary>How long a stopping router waits for its clients' requests to finish.</summary>

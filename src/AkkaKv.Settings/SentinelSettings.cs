@@ -175,7 +175,7 @@ public sealed record WatchedMasterSettings
     /// <summary>How many replicas are pointed at the new master at the same time.</summary>
     public required int ParallelSyncs { get; init; }
 
-    /// <summary>A broken link whose reconnection is refused proves an instance down, before <see cref="DownAfter"/>.</summary>
+    /// <summary>Whether an instance counts as down before <see cref="DownAfter"/> has passed, if its connection breaks and it refuses a new one.</summary>
     public required bool TrustHardEvidence { get; init; }
 
     /// <summary>How long beyond <see cref="DownAfter"/> a restarted master may load; zero: as long as it needs.</summary>
@@ -190,7 +190,7 @@ public sealed record WatchedMasterSettings
     /// <summary>The program that is run with the master's new address after a failover; empty: none.</summary>
     public required string ClientReconfigScript { get; init; }
 
-    /// <summary>Commands that have another name at the instances, each <c>COMMAND=NAME</c>.</summary>
+    /// <summary>The commands that are renamed on the watched servers, each as <c>COMMAND=NAME</c>.</summary>
     public required IReadOnlyList<string> RenameCommands { get; init; }
 
     /// <summary>The sentinels, replicas and epochs known for this master at the very first start.</summary>

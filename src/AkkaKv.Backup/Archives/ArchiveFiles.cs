@@ -97,7 +97,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
         }
         finally
         {
-            // The read ahead must end before its file is closed.
+            // The read-ahead must finish before the file is closed.
             reading.Cancel();
             await ConcurrentStoreCalls.SettleAsync(next);
         }

@@ -8,7 +8,7 @@ using AkkaKv.Persistence.Rdb;
 namespace AkkaKv.Backup.Archives;
 
 /// <summary>The result of reading a whole archive.</summary>
-/// <param name="Files">The number of intact bases and log segments.</param>
+/// <param name="Files">The number of intact base snapshots and log segments.</param>
 /// <param name="Bytes">The total size of the intact base snapshots and log segments.</param>
 /// <param name="Points">The number of restore points; 0 if there is no backup.</param>
 /// <param name="Problems">A sentence for each damaged or missing file, with its name.</param>
@@ -80,7 +80,7 @@ internal sealed class ArchiveVerifier
 
     private async Task CheckSpareAsync(BackupFolder backup)
     {
-        // A running continuous backup keeps replacing the spare manifest.
+        // A running continuous backup keeps replacing its fallback copy of the manifest.
         var manifest = backup.Manifest;
         if (await backup.ReadSpareAsync(_stop) is null && backup.IsContinuous && manifest.NewestPoint() is not null
             && !await backup.HasChangedAsync(manifest, _stop)

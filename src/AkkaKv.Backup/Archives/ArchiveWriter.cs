@@ -43,7 +43,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         Reader = new ArchiveReader(files, [backup]);
     }
 
-    /// <summary>The chains that were not ended, oldest first. Retention keeps each of them until it is ended.</summary>
+    /// <summary>The backup chains (a snapshot and its log) that were not ended, oldest first. Retention keeps each of them until it is ended.</summary>
     public IReadOnlyList<BackupChain> Resumable { get; private set; } = [];
 
     public bool IsFull => _failure is null && _batch.Bytes + _storingBytes >= FullBytes;
@@ -64,7 +64,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     /// <summary>A reader for the backup being written, up to <see cref="LastStored"/>.</summary>
     public IArchiveReader Reader { get; }
 
-    /// <summary>The bytes of bases and logs that this run has stored.</summary>
+    /// <summary>The bytes of snapshots and logs that this backup run has stored.</summary>
     public long StoredBytes { get; private set; }
 
     public long StoreErrors => _files.Retries.Errors;
@@ -168,9 +168,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleaningPatienceMs : SingleBackupCleanup.AbandonedAfterMs, stop);
     }
 
-    /// <summary>
-    /// Stops writing, and tries for a moment to delete discarded bases and a single backup that has no point. It does not flush, and never fails.
-    /// </summary>
+    /// <summary>Stops writing, and tries briefly to delete discarded snapshots and a single backup that has no restore point. It does not flush, and never fails.</summary>
     public async Task CloseAsync()
     {
         Dispose();
@@ -189,7 +187,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     /// <summary>Stops writing the archive. Unflushed data may be lost.</summary>
     public void Dispose() => _closed.Cancel();
 
-    /// <summary>A log is useless without its base, which a lifecycle rule of the store may have deleted.</summary>
+    /// <summary>A log is useless without its base snapshot, which a lifecycle rule of the object store may have deleted.</summary>
     private async Task<BackupChain?> TryResumeAsync(StoredChain chain, CancellationToken stop)
     {
         try

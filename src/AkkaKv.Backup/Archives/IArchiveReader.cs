@@ -1,9 +1,6 @@
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>
-/// Reads an archive. A damaged or missing file throws <see cref="BackupFailureKind.Damaged"/> with its name, at the latest after its last byte. Each piece is
-/// valid until the next is asked for.
-/// </summary>
+/// <summary>Reads an archive. A damaged or missing file throws <see cref="BackupFailureKind.Damaged"/> with the file's name, at the latest after the file's last byte. Each returned buffer is valid until the next one is requested.</summary>
 internal interface IArchiveReader
 {
     /// <summary>Finds the last restore point at or before a time, and the first one at or after that time.</summary>
@@ -12,10 +9,10 @@ internal interface IArchiveReader
     /// <summary>Finds the chain (base snapshot and log) that a restore point refers to.</summary>
     Task<BackupChain> FindChainAsync(string chainId, CancellationToken stop);
 
-    /// <summary>The name of a chain's base, for messages.</summary>
+    /// <summary>The name of a backup chain's base snapshot, for messages.</summary>
     string NameOfBase(string chainId);
 
-    /// <summary>The RDB bytes of a chain's base.</summary>
+    /// <summary>Reads the RDB bytes of a backup chain's base snapshot.</summary>
     IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBaseAsync(string chainId, CancellationToken stop);
 
     /// <summary>Reads exactly the bytes of a chain's replication stream between two offsets, in pieces that may split commands.</summary>

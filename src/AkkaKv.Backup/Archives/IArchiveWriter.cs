@@ -1,11 +1,9 @@
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>
-/// Receives the data that a recorder reads from a cluster. It stores logs and points in the background, and keeps trying while the store is unreachable.
-/// </summary>
+/// <summary>Receives the backup data that is read from a cluster. It stores logs and restore points in the background, and keeps trying while the store is unreachable.</summary>
 internal interface IArchiveWriter
 {
-    /// <summary>The chains left by the previous backup run of the same kind, which the recorder may continue.</summary>
+    /// <summary>The backup chains (a snapshot and its log) that the previous run of the same kind has left, and that this run may continue.</summary>
     IReadOnlyList<BackupChain> Resumable { get; }
 
     /// <summary>Whether too much data is queued for the store. The recorder then adds nothing until this is false again.</summary>
@@ -14,13 +12,13 @@ internal interface IArchiveWriter
     /// <summary>Begins a chain, whose base snapshot holds the data as of the given replication offset.</summary>
     IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset);
 
-    /// <summary>Copies committed, whole commands and transactions that continue a chain's log and end at <paramref name="end"/>.</summary>
+    /// <summary>Appends a copy of complete, committed commands and transactions to a backup chain's log, which then ends at <paramref name="end"/>.</summary>
     void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<DatabaseEvent> events);
 
-    /// <summary>Sets <see cref="BackupChain.Replaces"/>, before the first point that names the chain.</summary>
+    /// <summary>Sets <see cref="BackupChain.Replaces"/>. Call it before adding the first restore point that refers to the chain.</summary>
     void MarkReplacement(string chainId, string formerChainId);
 
-    /// <summary>Adds a restore point whose bases are complete and whose logs were appended. The point becomes visible once all its data is stored.</summary>
+    /// <summary>Adds a restore point whose base snapshots are complete and whose logs were appended. The point becomes visible once all its data is stored.</summary>
     void AddPoint(RestorePoint point);
 
     /// <summary>Ends a chain: no later restore point will refer to it.</summary>
@@ -35,9 +33,9 @@ internal interface IBaseSnapshotWriter : IDisposable
 {
     string ChainId { get; }
 
-    /// <summary>Appends to the base. The caller may reuse the bytes once the call has completed.</summary>
+    /// <summary>Appends bytes to the snapshot. The caller may reuse them once the call has completed.</summary>
     ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop);
 
-    /// <summary>Waits until the base is stored. Its log may be appended from then on.</summary>
+    /// <summary>Waits until the snapshot is stored. From then on, the log that follows it may be appended.</summary>
     Task CompleteAsync(CancellationToken stop);
 }

@@ -23,7 +23,7 @@ internal sealed class UnusedArchiveFiles
         used = [.. (await pages.ReadChainsAsync(backup, manifest, stop)).Select(chain => Path.GetFileName(ArchiveNames.FolderOf(chain.Id)))];
         found.Folders.AddRange(Unused(ArchiveNames.Chains(backup), (await files.ListAsync(ArchiveNames.Chains(backup), stop)).Folders));
 
-        // Only the newest chains were being written when a run ended. Listing all of them could take hours.
+        // List only the newest backup chains: no others were being written when a run ended, and listing all of them could take hours.
         foreach (var chain in manifest.Chains.Concat(manifest.EndedChains.Items))
         {
             var folder = ArchiveNames.FolderOf(chain.Id);

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Passes changes of the source's users on. Users that only the target ever had are left alone.</summary>
+/// <summary>Applies changes of the source's ACL users to the target. Users that have only ever existed on the target are left alone.</summary>
 internal sealed class AclUserCopier(JobEventLoop loop, ITarget target)
 {
     private readonly HashSet<string> _warnings = [];

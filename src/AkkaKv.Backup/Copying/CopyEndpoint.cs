@@ -37,7 +37,7 @@ internal sealed class CopyEndpoint(JobEventLoop loop, ServerConnectionOptions ac
 
     public Task<ServerConnection> ConnectAsync(HostPort address, CancellationToken stop) => ServerConnection.OpenAsync(loop, access, address, stop);
 
-    /// <summary>The masters' replication ids, which are the same at every address of a server.</summary>
+    /// <summary>Reads the masters' replication ids, which identify a server whatever address it is reached at.</summary>
     public async Task<string[]> ReadReplicationIdsAsync(CancellationToken stop) => await Task.WhenAll((await FindMastersAsync(stop)).Select(async master =>
     {
         using var connection = await ConnectAsync(master.Address, stop);

@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Applies the points of one work archive until a cutover succeeds.</summary>
+/// <summary>Applies the restore points of a copy's local archive to the target, until a cutover succeeds.</summary>
 internal sealed class CopySession(
     JobEventLoop loop, CopyEndpoint source, CopyEndpoint target, WorkArchive work, StandbyTarget standby, CopyOptions options, JobProgress progress)
 {
@@ -17,7 +17,7 @@ internal sealed class CopySession(
     private long _retryDelayMs = 1_000;
     private long _retryAtMs = long.MinValue;
 
-    /// <summary>The slots to rebuild once no chain of the compared point is in use any more.</summary>
+    /// <summary>The slots that differed in a comparison. They are rebuilt once all snapshots of the compared restore point have been replaced.</summary>
     private (SlotSet Slots, RestorePoint Compared)? _repair;
     private bool _hasRepaired;
 

@@ -21,7 +21,7 @@ namespace AkkaKv.Backup.Copying;
 /// servers.
 /// </remarks>
 /// <param name="digests">Receives the digest of each key.</param>
-/// <param name="slots">The master's slots. Its other keys belong to slot moves.</param>
+/// <param name="slots">The slots that the master owns. Keys in other slots belong to slot moves in progress.</param>
 /// <param name="expiredAtMs">Keys and fields that expire by this Unix time count as absent, because one side may have removed them.</param>
 internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expiredAtMs) : IRdbSink, IModuleValueSink, IDisposable
 {

@@ -5,15 +5,12 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>
-/// Keeps a source that has lost its data from emptying the standby, which may be the last copy. Redis has no cluster id, and a restart begins a new history
-/// with or without files, so the number of keys decides. It need not be zero: clients write again at once.
-/// </summary>
+/// <summary>Keeps a source that has lost its data from emptying the target, which may hold the last copy. Redis has no cluster id, and every restart begins a new replication history, so a loss is detected by the number of keys. That number need not be zero, because clients write again at once.</summary>
 internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive, StandbyTarget standby, CopyEndpoint source, CopyEndpoint target)
 {
     private const int ShrinkFactorMax = 10;
 
-    /// <summary>Throws if a shard with a new history has less than a tenth of the keys that the target has in its slots.</summary>
+    /// <summary>Throws if a source shard with a new replication history has less than a tenth of the keys that the target has in the same slots.</summary>
     public async Task CheckAsync(RestorePoint point, CancellationToken stop)
     {
         var strangers = standby.MayReplace ? [] : await FindNewHistoriesAsync(point, stop);
@@ -45,14 +42,11 @@ internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive
         }
     }
 
-    /// <summary>A base lacks the keys of slots that have moved to its shard since, so with shards the keys are counted on the live source.</summary>
+    /// <summary>A snapshot lacks the keys of slots that have moved to its shard since it was taken, so in a sharded cluster the keys are counted on the live source.</summary>
     private async Task<bool> HasImportedAsync(SlotSet slots, long heldKeys, CancellationToken stop) =>
         (await source.Finder.FindAsync(stop)).IsSharded && (await source.DigestAsync(expiredAtMs: 0, stop)).KeysIn(slots) * ShrinkFactorMax >= heldKeys;
 
-    /// <summary>
-    /// The point's shards whose history does not continue the target's, each with the slots whose former history has ended. Slots that have only moved are left
-    /// out.
-    /// </summary>
+    /// <summary>Finds the restore point's shards whose replication history does not continue the target's data, each with the affected slots. Slots that have only moved between shards are left out.</summary>
     private async Task<List<ShardPosition>> FindNewHistoriesAsync(RestorePoint point, CancellationToken stop)
     {
         if (standby.Applied is not { } applied)

@@ -5,7 +5,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>The hash of a sequence of parts, in which their order and their borders count. It detects accidents, not forgeries.</summary>
+/// <summary>The hash of a sequence of byte strings, which depends on their order and their boundaries. It detects accidental changes, not forgeries.</summary>
 internal readonly record struct HashChain(ulong Value)
 {
     public static HashChain Of(ReadOnlySpan<byte> bytes) => default(HashChain).With(bytes);

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Marks the target as incomplete before any slots are cleared, so that a promotion can tell an interrupted rebuild.</summary>
+/// <summary>Marks the target as incomplete before any slots are cleared, so that a later promotion of the target can detect an interrupted rebuild.</summary>
 internal sealed class IncompleteMarkingTarget(ClusterTarget target, JobProgress progress) : ITarget
 {
     /// <summary>How many times slots were cleared on the target.</summary>

@@ -15,7 +15,7 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
 
     public SlotSet Slots => master.Slots;
 
-    /// <summary>The replication offset at the last renewal.</summary>
+    /// <summary>The master's replication offset when the write pause was last renewed.</summary>
     public long Offset { get; private set; }
 
     /// <summary>Whether sentinels publish their hello messages on this master.</summary>

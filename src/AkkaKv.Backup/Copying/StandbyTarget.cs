@@ -42,7 +42,7 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
 
     public async Task<long> CountKeysAsync(CancellationToken stop) => (await target.InspectAsync(stop)).Keys;
 
-    /// <summary>Refuses a target that this copy may not overwrite. Returns the name of the point at which a former run was stopped, if any.</summary>
+    /// <summary>Refuses a target that this copy may not overwrite. Returns the name of the restore point at which an earlier run was stopped, if any.</summary>
     public async Task<string?> AdmitAsync(CancellationToken stop)
     {
         var former = _state;
@@ -109,7 +109,7 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
         await CompleteAsync(point, stop);
     }
 
-    /// <summary>While no new point arrives: detects a promotion, and rebuilds any data that the target has lost.</summary>
+    /// <summary>Called while no new restore point arrives: detects that the target was promoted, and rebuilds any data that the target has lost.</summary>
     public Task WatchAsync(CancellationToken stop) =>
         !HasBegun ? AdmitAsync(stop) : Applied is { } point ? AdvanceAsync(point, stop) : target.CommitAsync(stop);
 

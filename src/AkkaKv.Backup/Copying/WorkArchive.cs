@@ -5,9 +5,7 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>
-/// The local archive between source and target, and the recorder that fills it. It is not synced: if it is damaged, the source is read again.
-/// </summary>
+/// <summary>The local archive between a copy's source and target, and the recorder that fills it. It is not fsynced: if it is damaged, the source is read again.</summary>
 internal sealed class WorkArchive : IAsyncDisposable
 {
     private const long RebaseMinBytes = 1L << 30;
@@ -32,7 +30,7 @@ internal sealed class WorkArchive : IAsyncDisposable
     /// <summary>The recorder's progress with the first snapshots.</summary>
     public JobProgress Progress { get; } = new();
 
-    /// <summary>Names a point in the target's marks, in a way that no point of another archive matches.</summary>
+    /// <summary>Returns the name under which the target's marker keys refer to a restore point. No restore point of another archive has the same name.</summary>
     public static string NameOf(RestorePoint point) => $"{point.TimeMs}-{HashChain.Of(Encoding.UTF8.GetBytes(string.Join(' ', point.Shards))).Value:x16}";
 
     public static async Task<WorkArchive> OpenAsync(JobEventLoop loop, WorkDirectory directory, CancellationToken stop)
@@ -43,7 +41,7 @@ internal sealed class WorkArchive : IAsyncDisposable
         return new WorkArchive(loop, writer);
     }
 
-    /// <summary>Finds a point by its name. The archive may have kept only an earlier point with the same offsets.</summary>
+    /// <summary>Finds a restore point by its name. The archive may have kept only an earlier point with the same offsets.</summary>
     public async Task<RestorePoint> FindAsync(string name, CancellationToken stop) =>
         long.TryParse(name.Split('-')[0], out var timeMs) && (await Reader.FindPointsAsync(timeMs, stop)).Before is { } point
             && NameOf(point with { TimeMs = timeMs }) == name
@@ -61,7 +59,7 @@ internal sealed class WorkArchive : IAsyncDisposable
 
     public void KeepFrom(RestorePoint point) => _writer.KeepFromMs = point.TimeMs - KeptBeforeMs;
 
-    /// <summary>Waits until this run's newest stored point meets a condition; null after the timeout. Throws if the recorder has failed.</summary>
+    /// <summary>Waits until this run's newest stored restore point meets a condition; null after the timeout. Throws if the recorder has failed.</summary>
     public async Task<RestorePoint?> WaitAsync(Func<RestorePoint, bool> isWanted, long timeoutMs, CancellationToken stop)
     {
         for (var deadlineMs = _loop.NowMs + timeoutMs; ; await _writer.Stored.WaitAsync(deadlineMs - _loop.NowMs, stop))

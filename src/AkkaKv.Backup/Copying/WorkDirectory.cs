@@ -2,7 +2,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>A copy's lock and archive in a directory that may also have other files.</summary>
+/// <summary>The working directory of a cluster copy, with its lock file and local archive. The directory may also contain unrelated files.</summary>
 internal sealed class WorkDirectory(JobEventLoop loop, string path, IDiskFile lockFile) : IDisposable
 {
     private const string LockName = "akkakv-copy.lock";
@@ -14,7 +14,7 @@ internal sealed class WorkDirectory(JobEventLoop loop, string path, IDiskFile lo
         var (disk, lockPath) = (loop.Machine.Disk, Path.Combine(path, LockName));
         try
         {
-            // The lock file is durable before the archive exists, and so proves that the archive may be deleted.
+            // The lock file is made durable before the archive is created, so it proves that a copy created the archive and may delete it.
             if (disk.Exists(ArchiveIn(path)) && !disk.FileExists(lockPath))
             {
                 throw new BackupException(BackupFailureKind.InUse, $"{ArchiveIn(path)} was not made by a copy. Remove it, or choose another --work-dir.");

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Keeps a chain growing through broken links and failovers, and begins another when the master cannot continue it.</summary>
+/// <summary>Records a shard's snapshot and log across broken connections and failovers, and takes a new snapshot when the master cannot continue the log.</summary>
 internal sealed class ChainRecorder(RecordingRun run, string shard, CancellationToken stop) : IDisposable
 {
     private const long RetryMinMs = 100;
@@ -24,14 +24,14 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
     /// <summary>The chain's log; null until a base snapshot is stored.</summary>
     public ChainLog? Log { get; private set; }
 
-    /// <summary>The estimated bytes of the base that are still to be read.</summary>
+    /// <summary>The estimated bytes of the base snapshot that are still to be read.</summary>
     public long BytesLeft { get; set; }
 
     public bool IsStreaming => _session is { IsStreaming: true };
 
     public bool Awaits(Checkpoint checkpoint) => _session?.Awaits(checkpoint) == true;
 
-    /// <summary>Passes a checkpoint to the link, or opens a link: the checkpoint proves that its server is a serving master.</summary>
+    /// <summary>Passes a checkpoint to the replication link. Opens a link if there is none, because the checkpoint proves that its server is a working master.</summary>
     public void Commit(Checkpoint checkpoint)
     {
         if (_session is not null)
@@ -93,7 +93,7 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
         Log = null;
     }
 
-    /// <summary>Closes the link. A later run may continue the chain, unless it was ended.</summary>
+    /// <summary>Closes the replication link. A later run may continue the log, unless the backup chain was ended.</summary>
     public void Dispose()
     {
         _closed.Cancel();
@@ -107,7 +107,7 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
             await _session.RunAsync();
         }
 
-        // A snapshot is expensive for the master, so back off after each one that did not catch up.
+        // A snapshot is expensive for the master, so back off after each snapshot whose log did not catch up with the master.
         if (_hasTakenSnapshot)
         {
             _retryMs = Math.Min(_retryMs * 3, RetryMaxMs);

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>One connection of a <see cref="ChainRecorder"/>: PSYNC, a base if the master sends one, and the stream until the link breaks.</summary>
+/// <summary>One connection of a <see cref="ChainRecorder"/>: sends PSYNC, stores a snapshot if the master sends one, and reads the replication stream until the link breaks.</summary>
 internal sealed class ChainReplicationSession(RecordingRun run, ChainRecorder feed, HostPort master, CancellationToken stop) : IDisposable
 {
     private const long StreamStallMaxMs = 10_000;
@@ -27,7 +27,7 @@ internal sealed class ChainReplicationSession(RecordingRun run, ChainRecorder fe
 
     public void Commit(Checkpoint checkpoint)
     {
-        // The first PSYNC changes a master's id, so only a later checkpoint proves that the history has changed.
+        // The first PSYNC changes a master's replication id, so only a later checkpoint proves that the replication history has changed.
         if (checkpoint.Master != master || (_stream is not null && checkpoint.AskedAt > _synchronizedAt && checkpoint.ReplicationId != _stream.ReplicationId))
         {
             Drop("the shard has a new master");
@@ -102,10 +102,7 @@ internal sealed class ChainReplicationSession(RecordingRun run, ChainRecorder fe
         _dropped.Dispose();
     }
 
-    /// <summary>
-    /// Whether to retry after a failure. The archive writer throws only after its own retries; a continuous backup then takes a failed base again, but a failed
-    /// append is final.
-    /// </summary>
+    /// <summary>Whether to retry after a failure. The archive writer throws only after its own retries. A continuous backup then repeats a failed snapshot, but a failed append to the log is final.</summary>
     private bool MayRetry(BackupException failure) =>
         _stream is null ? run.MayRetry(failure) : failure.IsTransient && _streamingSince is null && (run.IsContinuous || _storingSince is null);
 
@@ -160,7 +157,7 @@ internal sealed class ChainReplicationSession(RecordingRun run, ChainRecorder fe
                     _changed.Notify();
                 }
 
-                // No checkpoint is waiting for the stream's bytes yet, and fewer, larger reads cost both sides less.
+                // No checkpoint is waiting for these bytes yet, and fewer, larger reads are cheaper for both the master and this process.
                 if (!stream.IsBehind && count < SmallInputBytes)
                 {
                     await _changed.WaitAsync(PollMs, dropped);
@@ -214,7 +211,7 @@ internal sealed class ChainReplicationSession(RecordingRun run, ChainRecorder fe
         }
     }
 
-    /// <summary>Ends the chain after an unreadable stream. PSYNC would resend the same bytes; only a new base skips them.</summary>
+    /// <summary>Ends the backup chain after unreadable bytes in the replication stream. PSYNC would resend the same bytes; only a new snapshot skips them.</summary>
     private void Abandon(InvalidDataException cause)
     {
         Drop($"the stream of {master} cannot be recorded, because {cause.Message}");

@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>A master's committed offset, and the slots that it owned there.</summary>
+/// <summary>A master's committed replication offset, and the slots that it owned at that offset.</summary>
 internal sealed class Checkpoint(HostPort master, string replicationId, long offset, SlotSet slots, CheckpointRound round)
 {
     public HostPort Master => master;
@@ -25,7 +25,7 @@ internal sealed class Checkpoint(HostPort master, string replicationId, long off
     /// <summary>Whether the master supports CHECKPOINT.</summary>
     public bool CanHold { get; init; }
 
-    /// <summary>Whether the master held its replies until all masters had marked their offsets.</summary>
+    /// <summary>Whether the master held back its replies to clients until all masters had answered CHECKPOINT MARK.</summary>
     public bool WasHeld { get; init; }
 
     /// <summary>Whether a slot is moving key by key to or from this master, so that no shard has all of it.</summary>

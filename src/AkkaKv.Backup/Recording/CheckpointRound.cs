@@ -9,7 +9,7 @@ internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoi
     /// <summary>The start of the checkpoint round on the monotonic clock.</summary>
     public long StartedAt => startedAt;
 
-    /// <summary>Whether the checkpoint round may become a restore point; false if it only lets the logs advance.</summary>
+    /// <summary>Whether these checkpoints may become a restore point; false if they only allow more of the logs to be archived.</summary>
     public bool SeeksPoint => seeksPoint;
 
     /// <summary>The number of masters that have neither answered the checkpoint request nor failed.</summary>

@@ -4,11 +4,7 @@ using AkkaKv.Backup.Servers;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>Records a live cluster into an archive.</summary>
-/// <remarks>
-/// Each shard has a link that brings its base and stream (<see cref="ChainRecorder"/>), and a connection that asks how much of it is committed
-/// (<see cref="MasterProbe"/>). A <see cref="CheckpointRound"/> asks all masters at once. Its checkpoints release the streams into the archive, and become a
-/// restore point if they cover all slots (<see cref="RestorePointQueue"/>).
-/// </remarks>
+/// <remarks>Each shard has a replication link for its snapshot and replication stream (<see cref="ChainRecorder"/>), and a connection that asks for the committed offset, called a checkpoint (<see cref="MasterProbe"/>). A <see cref="CheckpointRound"/> asks all masters at once. The streams are archived up to these checkpoints, which become a restore point if they cover all slots (<see cref="RestorePointQueue"/>).</remarks>
 internal sealed class Recorder(
     JobEventLoop loop, ClusterFinder finder, ServerConnectionOptions access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)
 {
@@ -29,7 +25,7 @@ internal sealed class Recorder(
     /// </summary>
     public Task FollowAsync(CancellationToken stop) => RunAsync(isContinuous: true, stop);
 
-    /// <summary>Requests a new base for every shard, one after the other, regardless of the size of its log.</summary>
+    /// <summary>Requests a new base snapshot for every shard, one after the other, regardless of the size of the shard's log.</summary>
     public void RequestRebase() => _rebaseRequestedAt = loop.NowMs;
 
     private async Task<RestorePoint> RunAsync(bool isContinuous, CancellationToken stop)
@@ -100,9 +96,7 @@ internal sealed class Recorder(
         due.MinBy(shard => shard.Feed.Log!.StartedAt)?.BeginRebase();
     }
 
-    /// <summary>
-    /// Resumes the last run's chains. A run that ended during a rebase has left two for one shard; the one that restore points refer to is continued.
-    /// </summary>
+    /// <summary>Resumes the last run's backup chains. A run that ended while it was replacing a base snapshot has left two chains for one shard; the one that restore points refer to is continued.</summary>
     private void Resume()
     {
         foreach (var chain in writer.Resumable.OrderByDescending(chain => chain.FirstPointMs))
@@ -162,7 +156,7 @@ internal sealed class Recorder(
             run.Warn(PointsTopic, $"none can be taken, because {obstacle}");
         }
 
-        // Long reply holds are far apart, so allow time for several attempts at a restore point.
+        // The longer the masters may hold back replies, the rarer the attempts at a restore point, so allow time for several attempts.
         if (!run.IsContinuous && stalledMs > PatienceMs + (3L * CheckpointRoundScheduler.HoldSpacing * options.HoldMs))
         {
             var detail = run.Problem is var (topic, message) ? $" {topic}: {message}." : "";

@@ -1,9 +1,9 @@
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>How a <see cref="Recorder"/> takes points and bases.</summary>
+/// <summary>How a <see cref="Recorder"/> takes restore points and snapshots.</summary>
 internal sealed record RecorderOptions
 {
-    /// <summary>How long masters may hold replies back for an ordered point; 0: never.</summary>
+    /// <summary>How long masters may hold back replies, so that a restore point captures all shards at the same moment; 0: never.</summary>
     public int HoldMs { get; init; } = 10;
 
     public long PointIntervalMs { get; init; } = 100;
@@ -11,9 +11,9 @@ internal sealed record RecorderOptions
     /// <summary>A chain gets a new base snapshot when its log is larger than both this size and its current base.</summary>
     public long RebaseMinBytes { get; init; } = 64 << 20;
 
-    /// <summary>A chain is also replaced at this age, so that retention can remove it; null: never.</summary>
+    /// <summary>A shard also gets a new base snapshot when the current one reaches this age, so that retention can remove the old one and its log; null: never.</summary>
     public long? RebaseAfterMs { get; init; }
 
-    /// <summary>The time of the archive's last point. New points are later, whatever the clock says.</summary>
+    /// <summary>The time of the archive's last restore point. New restore points get later times, even if the clock is set back.</summary>
     public long LastPointMs { get; init; }
 }

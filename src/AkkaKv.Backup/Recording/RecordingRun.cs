@@ -22,10 +22,10 @@ internal sealed class RecordingRun(
 
     public bool IsContinuous => isContinuous;
 
-    /// <summary>Wakes the recorder when a round or a log has advanced, or a task has ended.</summary>
+    /// <summary>Wakes the recorder when a checkpoint request or a log has made progress, or a task has ended.</summary>
     public EventLoopSignal Changed { get; } = new(loop);
 
-    /// <summary>The latest hold of the masters' replies. Clients wait while it lasts, so long steps must wait for its end.</summary>
+    /// <summary>The latest pause in which the masters hold back their replies. Clients wait during it, so slow work on the event loop must wait until it ends.</summary>
     public CheckpointBarrier? Hold { get; set; }
 
     public RestorePoint? LastPoint { get; set; }

@@ -2,13 +2,13 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Turns rounds into restore points, in order, as soon as the logs have reached their checkpoints.</summary>
+/// <summary>Turns each set of checkpoints from all masters into a restore point, in order, as soon as the logs have reached those checkpoints.</summary>
 internal sealed class RestorePointQueue(RecordingRun run, ClusterLayoutMonitor cluster)
 {
     private const string OrderTopic = "Order across shards";
     private const int LapsedHoldsMin = 3;
 
-    /// <summary>The total length of failed holds after which the problem is reported. Holds are rate-limited, so this takes 20 seconds.</summary>
+    /// <summary>A problem is reported once failed attempts to pause all masters' replies add up to this length. The attempts are rate-limited, so this takes 20 seconds.</summary>
     private const long LapsedTotalMaxMs = 400;
 
     private readonly Queue<(CheckpointRound Round, bool HadHold)> _rounds = new();
@@ -16,7 +16,7 @@ internal sealed class RestorePointQueue(RecordingRun run, ClusterLayoutMonitor c
 
     public bool IsEmpty => _rounds.Count == 0;
 
-    /// <summary>Whether the next point waits only for bytes that a live link is still receiving.</summary>
+    /// <summary>Whether the next restore point waits only for log bytes that a working replication link is still receiving.</summary>
     public bool AwaitsLogs => _rounds.TryPeek(out var next) && next.Round.Outstanding == 0;
 
     public void Enqueue(CheckpointRound round, bool hadHold) => _rounds.Enqueue((round, hadHold));

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Takes one shard's checkpoints, and passes them to its chain and to the chain that is about to replace it.</summary>
+/// <summary>Takes one shard's checkpoints, and passes them to the shard's current backup chain (a snapshot and its log) and to any chain that is about to replace it.</summary>
 internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor cluster, string name, CancellationToken stop) : IDisposable
 {
     private const long RetryMs = 200;
@@ -112,7 +112,7 @@ internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor clust
             return;
         }
 
-        // If the old chain was lost, its own link is already taking a base.
+        // If the old backup chain could not be continued, its own replication link is already taking a new snapshot.
         var unused = _replacement;
         if (Feed.Log is { } former)
         {

@@ -22,7 +22,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
     public BaseSnapshotReplay(JobEventLoop loop, KeyWriter writer)
         : base(loop) => (_writer, _commands) = (writer, new KeyCommandWriter(_output));
 
-    /// <summary>Keys that expire before this Unix time are left out. By default none is, because a log may renew them.</summary>
+    /// <summary>Keys that expire before this Unix time are left out. By default no key is left out, because the log may extend its expiry.</summary>
     public long DropsExpiredAtMs { get; init; }
 
     public long ExpiredKeys { get; private set; }

@@ -4,10 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>
-/// Finds the inputs of a <see cref="KeySelection"/> in a log. It remembers the key names of all commands that derive one key from another, so it runs only when
-/// an input is missing.
-/// </summary>
+/// <summary>Searches a log for the keys from which the keys of a <see cref="KeySelection"/> are derived, as by RENAME. It keeps the key names of all such commands in memory, so it runs only when a replay lacks such a key.</summary>
 internal sealed class KeyDependencyFinder(KeySelection selection)
 {
     private readonly CommandBuffer _buffer = new();

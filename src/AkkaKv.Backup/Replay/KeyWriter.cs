@@ -10,7 +10,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Passes to a target the part of each write that concerns a selection, with the key names and database numbers that apply there.</summary>
+/// <summary>Forwards each write to a target, limited to the selected keys, and with key names and database numbers translated for the target.</summary>
 internal sealed class KeyWriter(ITarget target, KeySelection selection, DatabaseMap databases)
 {
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
@@ -78,7 +78,7 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
         }
     }
 
-    /// <summary>Notes a key that is not replayed, so that verification still sees the source's restore marks.</summary>
+    /// <summary>Notes a key that is not replayed, so that verification still sees the marker keys of an unfinished restore into the source.</summary>
     public void Skip(ReadOnlySpan<byte> key, bool exists)
     {
         if (target is VerifyingTarget check && selection.Slots.Has(KeySlot.Of(key)))

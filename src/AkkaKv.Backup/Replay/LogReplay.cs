@@ -16,7 +16,7 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
 
     public StreamState State { get; private set; } = start;
 
-    /// <summary>Whether the selected keys must be rebuilt from the base. Nothing more is written then.</summary>
+    /// <summary>Whether the selected keys must be rebuilt from the base snapshot. Nothing more is written then.</summary>
     public bool IsStuck => _hasUnexpectedSwap || writer.LacksInput;
 
     /// <summary>Whether the log had a flush, which may have dropped the target's search indexes.</summary>

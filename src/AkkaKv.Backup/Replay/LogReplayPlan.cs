@@ -2,7 +2,7 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>The parts of logs that lead from a shard's position at one point to a later position, through chains that replace each other.</summary>
+/// <summary>The log ranges that take a shard from one restore point to a later position. They may span several backup chains, if new snapshots were taken in between.</summary>
 /// <param name="Start">The shard's position at the earlier restore point.</param>
 /// <param name="Steps">The non-empty log ranges to replay, in stream order.</param>
 internal sealed record LogReplayPlan(ShardPosition Start, IReadOnlyList<(string ChainId, long From, long To)> Steps)
@@ -28,7 +28,7 @@ internal sealed record LogReplayPlan(ShardPosition Start, IReadOnlyList<(string 
             (chainId, end) = (former.Id, chain.BaseOffset);
         }
 
-        // The former chain continues while a new base is stored, so the start may lie after that base.
+        // The older chain's log keeps growing while a new snapshot is stored, so the start may lie after that snapshot.
         steps.Insert(0, (chainId, start.Offset, end));
         return start.Offset > to.Offset
             ? null

@@ -4,9 +4,7 @@ using AkkaKv.Commands.Search;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>
-/// Brings a target from one restore point to another. Slots whose history continues follow the log; all others are cleared and rebuilt from base and log.
-/// </summary>
+/// <summary>Brings a target from one restore point to another. Slots whose replication history is unbroken are updated from the log; all others are cleared and rebuilt from snapshot and log.</summary>
 internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarget target, JobProgress progress)
 {
     /// <summary>The stream states at the positions that earlier calls have reached.</summary>
@@ -21,10 +19,10 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     /// <summary>Only keys that match this glob are written, and no functions or search indexes. The target must limit its clearing in the same way.</summary>
     public byte[]? Match { get; init; }
 
-    /// <summary>Whether to keep the target's function libraries that the point does not have.</summary>
+    /// <summary>Whether to keep the target's function libraries that the restore point does not have.</summary>
     public bool KeepsOtherFunctions { get; init; }
 
-    /// <summary>Reads everything that a point needs, and writes nothing. Returns the point's functions and search indexes.</summary>
+    /// <summary>Reads everything that a restore point needs, and writes nothing. Returns the point's functions and search indexes.</summary>
     public async Task<(FunctionLibrarySet Libraries, IndexSet Indexes)> CheckAsync(RestorePoint point, VerifyingTarget check, CancellationToken stop)
     {
         foreach (var shard in point.Shards)
@@ -58,10 +56,10 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
         await FillAsync(to, stale.Intersect(SlotsOf(to)), stop);
     }
 
-    /// <summary>Writes a point's keys into some empty slots, and commits them with the point's functions and search indexes.</summary>
+    /// <summary>Writes a restore point's keys into the given empty slots, and commits them with the point's functions and search indexes.</summary>
     public async Task FillAsync(RestorePoint point, SlotSet slots, CancellationToken stop)
     {
-        // A shard that has lost keys may have lost definitions, too.
+        // A shard that has lost keys may also have lost functions and search indexes.
         if (!slots.IsEmpty)
         {
             (_sentLibraries, _sentIndexes) = (null, null);
@@ -95,7 +93,7 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
 
     private static SlotSet SlotsOf(RestorePoint point) => new(point.Shards.SelectMany(shard => shard.Slots.Ranges));
 
-    /// <summary>Follows the log for the slots that were in the same history before, and returns them.</summary>
+    /// <summary>Replays the log for the slots whose replication history is unbroken since the earlier restore point, and returns those slots.</summary>
     private async Task<SlotSet> ContinueAsync(RestorePoint from, ShardPosition to, CancellationToken stop)
     {
         if (await LogReplayPlan.FindAsync(archive, from, to, stop) is not { } path)
@@ -166,7 +164,7 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
 
     private async ValueTask<StreamState> FindStateAsync(ShardPosition position, CancellationToken stop)
     {
-        // After a restart, the selected database, functions and search indexes can only be found by reading the chain.
+        // After a restart, the selected database, functions and search indexes can only be found by reading the snapshot and its log.
         if (!_states.ContainsKey((position.ChainId, position.Offset)))
         {
             await BuildAsync(target, position, new KeySelection(SlotSet.None, null), stop);

@@ -2,7 +2,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Feeds a base or a log to its parser in slices, between which the loop does its other work.</summary>
+/// <summary>Passes a snapshot or a log to its parser in small chunks, between which the event loop does its other work.</summary>
 internal static class SlicedParserFeed
 {
     private const int SliceBytes = 64 * 1024;

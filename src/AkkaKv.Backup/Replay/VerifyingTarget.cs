@@ -23,7 +23,7 @@ internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : ITarge
 
     public bool IsFull => false;
 
-    /// <summary>The marks that a restore into the source has set and not removed.</summary>
+    /// <summary>The marker keys in the backup that an unfinished restore into the source cluster has left.</summary>
     public HashSet<string> RestoreMarks { get; } = [];
 
     public void NoteMark(ReadOnlySpan<byte> key, bool exists)

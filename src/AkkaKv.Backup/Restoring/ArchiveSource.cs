@@ -9,7 +9,7 @@ internal sealed class ArchiveSource(
 {
     public IReadOnlyList<string> Users => point.Users;
 
-    /// <summary>Whether the check has found that a restore into the source was under way at this point.</summary>
+    /// <summary>Whether verification has found that the source cluster was itself being restored when this restore point was taken.</summary>
     public bool IsHalfRestored { get; private set; }
 
     public async Task<RestoreReport> CheckAsync(int databases, CancellationToken stop)

@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>The data of a restore: a point of an archive, or plain files.</summary>
+/// <summary>The data to restore: a restore point of an archive, or RDB files.</summary>
 internal interface IRestoreSource
 {
     /// <summary>The backup's users, as lines of ACL LIST.</summary>

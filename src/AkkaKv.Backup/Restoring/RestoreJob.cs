@@ -34,8 +34,7 @@ internal static class RestoreJob
             }
             catch (BackupException) when (source.IsHalfRestored && options.AtMs is null)
             {
-                // A continuous backup of the target has archived the interrupted run of this same restore. That run's mark holds the restore time that it
-                // chose.
+                // A continuous backup of the target has archived the interrupted run of this same restore. That run's marker key holds the restore time that it chose.
                 if (FindInterruptedTime(await cluster.InspectAsync(stop), options) is not { } timeMs || timeMs >= point.TimeMs
                     || (await archive.FindPointsAsync(timeMs, stop)).Before is not { } chosen)
                 {
@@ -78,10 +77,7 @@ internal static class RestoreJob
 
     private static ITarget Limit(ClusterTarget cluster, RestoreOptions options) => options.Match is { } glob ? new KeyPatternTarget(cluster, glob) : cluster;
 
-    /// <summary>
-    /// The prefix of the restore mark's description, which tells which keys an interrupted restore had taken over. The glob is quoted in pieces, because a long
-    /// quote is truncated.
-    /// </summary>
+    /// <summary>The prefix of the description in the restore's marker key, which says which keys an interrupted restore was replacing. The glob is quoted in pieces, because a long quote is truncated.</summary>
     private static string ScopeOf(RestoreOptions options) =>
         options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => IncompatibleKey.Quote(piece)))} from " : "all keys from ";
 

@@ -3,7 +3,7 @@ namespace AkkaKv.Backup.Restoring;
 /// <summary>The options of a restore.</summary>
 internal sealed record RestoreOptions
 {
-    /// <summary>The Unix time to restore; null: the newest point.</summary>
+    /// <summary>The Unix time to restore; null: the newest restore point.</summary>
     public long? AtMs { get; init; }
 
     /// <summary>Whether the target's keys, functions and search indexes are removed, and its users overwritten.</summary>
@@ -14,7 +14,7 @@ internal sealed record RestoreOptions
     /// <summary>Only keys that match this glob are removed and written. Functions, search indexes and users stay as they are.</summary>
     public byte[]? Match { get; init; }
 
-    /// <summary>Names the source in the mark that stays on the target until the restore is complete.</summary>
+    /// <summary>A description of the source, for the marker key that stays on the target until the restore is complete.</summary>
     public string Description { get; init; } = "";
 
     /// <summary>How long the target may be unreachable; null: for ever.</summary>

@@ -16,7 +16,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
 
     public bool EndsBeforeFlush { get; private set; }
 
-    /// <summary>Chooses the point. It may be assembled from several recorded points, and may name a chain twice with different slots.</summary>
+    /// <summary>Chooses the restore point. It may be assembled from several recorded ones, and may refer to one backup chain twice with different slots.</summary>
     public async Task<RestorePoint> ChooseAsync(CancellationToken stop)
     {
         if (atMs is not { } at)
@@ -76,7 +76,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return continues;
     }
 
-    /// <summary>Ends each chain of a point before its first flush.</summary>
+    /// <summary>Moves each shard's position in a restore point back to just before the first flush that must be left out.</summary>
     private async Task<RestorePoint> CutAsync(RestorePoint point, RestorePoint before, CancellationToken stop)
     {
         EndsBeforeFlush = await HasFlushAsync(point, stop);
@@ -122,7 +122,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return point with { TimeMs = Math.Min(point.TimeMs, atMs!.Value), Shards = shards, IsOrdered = shards.Count == 1 };
     }
 
-    /// <summary>The slots that a shard had at an earlier point, in a chain that a full resync has ended since.</summary>
+    /// <summary>The slots that a shard had at an earlier restore point, in a backup chain that a full resync has ended since.</summary>
     private async Task<SlotSet> FindSlotsByNameAsync(RestorePoint earlier, ShardPosition position, CancellationToken stop)
     {
         var name = (await archive.FindChainAsync(position.ChainId, stop)).Shard;
@@ -137,10 +137,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return SlotSet.None;
     }
 
-    /// <summary>
-    /// Whether a chain ended after a flush between two points, as by a full resync. The later point then has the flush's effect in a base, where it cannot be
-    /// left out.
-    /// </summary>
+    /// <summary>Whether a shard's log ended after a flush between two restore points, as after a full resync. The later point's snapshot then includes the flush's effect, which cannot be left out.</summary>
     private async Task<bool> HidesFlushAsync(RestorePoint earlier, RestorePoint later, CancellationToken stop)
     {
         var ended = earlier.Shards.ToList();

@@ -269,7 +269,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
 
         public long NamedAtMs { get; set; }
 
-        /// <summary>Whether the node failed to answer before a round ended, and has not answered since.</summary>
+        /// <summary>Whether the node failed to answer before a lookup of the cluster's layout ended, and has not answered since.</summary>
         public bool IsSlow { get; set; }
     }
 

@@ -54,7 +54,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         return state!;
     }
 
-    /// <summary>Marks every shard, turns import-mode on, and stops any former run that is still writing.</summary>
+    /// <summary>Sets the job's marker key in every shard, turns import-mode on, and stops any earlier run that is still writing.</summary>
     public Task BeginAsync(CancellationToken stop)
     {
         _claim.KeepsImportMode = true;
@@ -166,7 +166,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         }
     }
 
-    /// <summary>Turns import-mode off, and removes the marks last. Without <see cref="BeginAsync"/> it ends another run's job.</summary>
+    /// <summary>Turns import-mode off, and then removes the job's marker keys. If <see cref="BeginAsync"/> was not called, this ends another run's job.</summary>
     public async Task FinishAsync(CancellationToken stop)
     {
         await DrainAsync(stop);

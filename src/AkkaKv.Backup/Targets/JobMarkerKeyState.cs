@@ -5,7 +5,7 @@ internal sealed class JobMarkerKeyState(string key)
 {
     public string Key => key;
 
-    /// <summary>The slots whose writes this mark tracks.</summary>
+    /// <summary>The slots whose writes this marker key tracks.</summary>
     public SlotSet Slots { get; set; } = SlotSet.None;
 
     /// <summary>The mark key's last acknowledged value; null: no value is expected.</summary>
@@ -14,7 +14,7 @@ internal sealed class JobMarkerKeyState(string key)
     /// <summary>The mark value set by a transaction whose outcome is unknown, and the callback to run if the transaction was applied.</summary>
     public (string Value, Action? OnApplied)? Pending { get; set; }
 
-    /// <summary>Records the mark's final value, which no transaction in flight can change any more.</summary>
+    /// <summary>Records the marker key's final value, which no transaction in flight can change any more.</summary>
     public void Settle(string value)
     {
         if (Pending is { } pending && pending.Value == value)

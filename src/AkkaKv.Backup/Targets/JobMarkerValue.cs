@@ -18,7 +18,7 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
     /// <summary>A number that grows with each transaction of the run, so that no mark value stands for two states.</summary>
     public long Sequence { get; init; }
 
-    /// <summary>The number of marks that the run has, so that a reader can detect a missing one.</summary>
+    /// <summary>The number of marker keys that the run has set, so that a reader can detect a missing one.</summary>
     public long Marks { get; init; }
 
     public bool IsComplete { get; init; }
@@ -29,7 +29,7 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
     public static string KeyOf(string job, int slot) =>
         string.Create(CultureInfo.InvariantCulture, $"akkakv:{(job == "copy" ? "copy-in-progress" : "restore-incomplete")}:{{{SlotHashTags.Of(slot)}}}");
 
-    /// <summary>Parses a mark's value. Text in any other format counts as the mark of an unknown restore.</summary>
+    /// <summary>Parses a marker key's value. Text in any other format is treated as the marker of an unknown restore.</summary>
     public static JobMarkerValue Parse(string text)
     {
         if (text.Split(Separator, 3) is not [_, var fields, var description])
@@ -51,7 +51,7 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
         long Number(string name) => long.TryParse(Text(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
 
-    /// <summary>Combines all marks of a target into one summary.</summary>
+    /// <summary>Combines the values of all marker keys on a target into one summary.</summary>
     public static UnfinishedJobMarker? Summarize(IEnumerable<string> texts, IReadOnlyList<TargetShard> shards)
     {
         var marks = texts.Select(Parse).ToList();

@@ -2,9 +2,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>
-/// One run's ownership of a target: it keeps a mark in each shard, keeps import-mode on, and uses the marks to detect lost writes after a failure.
-/// </summary>
+/// <summary>One run's ownership of a target: it keeps a marker key in each shard, keeps import-mode on, and uses the marker keys to detect lost writes after a failure.</summary>
 /// <remarks>
 /// Every transaction sets a new value of its shard's mark, under a WATCH that was acknowledged before the transaction was sent. A new connection first rewrites
 /// each mark, wherever its slot is by then. That aborts any transaction still in flight, so the value shows for certain whether the last one was applied. Any
@@ -27,21 +25,19 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     /// <summary>Whether import-mode is turned on and expected to stay on.</summary>
     public bool KeepsImportMode { get; set; }
 
-    /// <summary>Whether the target is fully loaded. It is written into the marks; data loss resets it.</summary>
+    /// <summary>Whether the target is fully loaded. This is written into the marker keys; data loss resets it.</summary>
     public bool IsComplete { get; set; }
 
-    /// <summary>The position and key count of a suspended job. They are written into the marks unless data was lost.</summary>
+    /// <summary>The position and key count of a suspended job. They are written into the marker keys unless data was lost.</summary>
     public (string Position, long Keys)? Suspension { get; set; }
 
     /// <summary>The slots that may have lost data since the caller last reset this set.</summary>
     public SlotSet Lost { get; set; } = SlotSet.None;
 
-    /// <summary>The marks of a suspended run whose data the caller may rely on. If they have changed at the start, everything is lost.</summary>
+    /// <summary>The marker keys of a suspended run whose data the caller may rely on. If they have changed when this run starts, all slots count as lost.</summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; set; }
 
-    /// <summary>
-    /// The error for a target whose mark keys are gone. Only an operator can tell a promoted target from one that has lost the shards with its marks.
-    /// </summary>
+    /// <summary>The error for a target whose marker keys are gone. Only an operator can tell whether the target was promoted, or has lost the data of those shards.</summary>
     public static BackupException MarksAreGone(string job) => new(
         BackupFailureKind.InUse,
         $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: "
@@ -123,7 +119,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
         await masters.EachAsync(shard => FenceAsync(shard, found, stop));
 
-        // The mark writes come after the keys that slot moves have imported, so each mark tracks its whole shard from then on.
+        // The marker keys are written after the keys that slot moves have imported, so from then on each marker key tracks its whole shard.
         await masters.EachAsync(
             shard => RunAsync(shard, KeepsImportMode ? new ShardTransaction().With(0, "CONFIG", "SET", "import-mode", "yes") : new(), stop));
         _marks.RemoveAll(mark => !_markOf.ContainsValue(mark));
@@ -216,7 +212,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         mark.Confirmed = null;
     }
 
-    /// <summary>Fences a shard by rewriting its mark keys. The shard's own mark comes last, so that the connection keeps watching it.</summary>
+    /// <summary>Fences a shard by rewriting the marker keys in it. The one that this run uses for the shard comes last, so that the connection keeps watching it.</summary>
     private async Task FenceAsync(TargetShard shard, SortedDictionary<string, string> found, CancellationToken stop)
     {
         foreach (var mark in _marks.Where(mark => masters.OwnerOf(mark.Key) == shard).OrderBy(mark => mark == _markOf[shard]))
@@ -232,10 +228,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>
-    /// Interrupts an earlier run that is still writing, which would otherwise win every race for its mark. XX keeps a late duplicate from marking a finished
-    /// target.
-    /// </summary>
+    /// <summary>Interrupts an earlier run that is still writing, which would otherwise win every race for its marker key. XX keeps a delayed duplicate of this SET from recreating the key on a finished target.</summary>
     private async Task<string> InterruptAsync(TargetShard shard, string key, CancellationToken stop)
     {
         var value = NextValue();

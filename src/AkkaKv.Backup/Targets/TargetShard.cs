@@ -89,7 +89,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         return found;
     }
 
-    /// <summary>Makes the next transaction depend on a mark. Must be followed by <see cref="ReadWatchAsync"/>.</summary>
+    /// <summary>Writes a WATCH of a marker key, so that the next transaction fails if the key changes. Must be followed by <see cref="ReadWatchAsync"/>.</summary>
     public static void WriteWatch(OutputBuffer requests, string key)
     {
         RequestWriter.Write(requests, "WATCH", key);
@@ -97,7 +97,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         RequestWriter.Write(requests, "CLIENT", "IMPORT-SOURCE", "ON");
     }
 
-    /// <summary>Throws a transient exception if the mark has another value, or if import-mode is needed and off.</summary>
+    /// <summary>Throws a transient exception if the watched marker key has an unexpected value, or if import-mode is needed but off.</summary>
     public async Task ReadWatchAsync(string? expected, bool needsImportMode, CancellationToken stop)
     {
         await ReadAsync("WATCH", stop);

@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>The keys, users and marks that a target has.</summary>
+/// <summary>The keys and users on the target of a restore or copy, and any unfinished job there.</summary>
 /// <param name="Keys">The number of keys in all shards and databases, without mark keys.</param>
 /// <param name="Shards">The number of shards that have slots.</param>
 /// <param name="Databases">The smallest number of databases of any master.</param>

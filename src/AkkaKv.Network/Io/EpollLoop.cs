@@ -21,7 +21,7 @@ public sealed unsafe class EpollLoop
     private static readonly Lazy<EpollLoop[]> All = new(StartAll);
     private static uint _last;
 
-    /// <summary>The current thread's round of events; null on threads that run no loop.</summary>
+    /// <summary>The epoll events that the current thread has fetched and is delivering; null on threads that run no loop.</summary>
     [ThreadStatic]
     private static EventRound? _round;
 
@@ -199,7 +199,7 @@ public sealed unsafe class EpollLoop
                     Volatile.Read(ref Loop._owners)[descriptor]?.OnEvents(Unsafe.ReadUnaligned<uint>(current));
                 }
 
-                // Actions queued by the end-of-round actions wait for the next round, so that new socket events are handled first.
+                // Actions that these actions queue wait until after the next poll, so that new socket events are handled first.
                 for (var left = AtEnd.Count; left > 0 && !IsRelieved; left--)
                 {
                     AtEnd.Dequeue()();

@@ -131,7 +131,7 @@ public sealed class TlsContext
             CertificateChainPolicy = TrustOnly(state.Credentials.Authorities),
             RemoteCertificateValidationCallback = state.Settings.VerifyNames ? VerifyAll : VerifyChain,
 
-            // A session ticket holds no intermediate certificates, and a server of ours verifies the client again when it resumes.
+            // Do not resume with a client certificate that needs intermediates: a session ticket holds none, and an AkkaKv server verifies the client again on resumption.
             AllowTlsResume = state.Credentials.Client is not { IntermediateCertificates.Count: > 0 },
         };
     }
@@ -230,7 +230,7 @@ public sealed class TlsContext
             AllowRenegotiation = false,
         };
 
-        // Clients that resume a session do not send their intermediate certificates again. Those are usually ours, too.
+        // Clients that resume a session do not send their intermediate certificates again, so supply the server's, which are usually the same.
         server.CertificateChainPolicy.ExtraStore.AddRange(credentials.ServerChain[1..]);
         return new LoadedTlsState(settings, credentials, suites, server);
     }

@@ -40,7 +40,7 @@ internal static partial class ArchiveNames
             ? sequence
             : null;
 
-    /// <summary>The prefix of the name of a segment, page or chain. No such name is ever used twice.</summary>
+    /// <summary>The name prefix of a log segment, manifest page or backup chain. No such name is ever used twice.</summary>
     public static string Serial(int run, long number) => $"{run:D6}-{number:D10}";
 
     /// <summary>Parses the writer's run number from the name of a segment, page or chain; null for any other name.</summary>
@@ -58,7 +58,7 @@ internal static partial class ArchiveNames
 
     public static string FolderOf(string chainId) => chainId.Replace("_", "/chains/", StringComparison.Ordinal);
 
-    /// <summary>A sort key for a chain, which is close for chains of a similar age.</summary>
+    /// <summary>A sort key for a backup chain. Chains of a similar age have similar keys.</summary>
     public static long KeyOf(string chainId) =>
         ChainName().Match(chainId) is { Success: true } match ? (Number(match, "run") << 32) + Number(match, "number") : -1;
 

@@ -10,8 +10,8 @@ namespace AkkaKv.Backup.Archives.Format;
 /// <param name="ClusterId">The source's cluster id; empty if the source has none.</param>
 /// <param name="Points">The restore points, in strictly ascending order of time.</param>
 /// <param name="Periods">The time ranges in which restore points follow each other without a gap.</param>
-/// <param name="Chains">The chains that may still grow.</param>
-/// <param name="EndedChains">The chains that have ended, in the order in which they did.</param>
+/// <param name="Chains">The backup chains (a snapshot and its log) whose logs may still grow.</param>
+/// <param name="EndedChains">The backup chains whose logs have ended, in the order in which they ended.</param>
 internal sealed record Manifest(
     long Sequence, int Run, string Writer, string ClusterId, PagedList<RestorePoint> Points, PagedList<RestorePeriod> Periods, StoredChain[] Chains,
     PagedList<StoredChain> EndedChains)
@@ -21,7 +21,7 @@ internal sealed record Manifest(
     public RestorePoint? NewestPoint() => Points.Items.LastOrDefault();
 }
 
-/// <summary>A list whose older items are in files of their own, so that it stays small at any length. Each page is again such a list.</summary>
+/// <summary>A list whose older items are stored in separate files (pages), so that the manifest stays small however long the list is. Each page is itself such a list.</summary>
 internal sealed record PagedList<T>(PageLink[] Pages, T[] Items);
 
 /// <summary>A link to a page of a paged list, with the page's height above the items and the smallest and largest key below it.</summary>
@@ -44,7 +44,7 @@ internal sealed record RestorePeriod(long FromMs, long ToMs, int Shards)
     public const long GapMaxMs = 2_000;
 }
 
-/// <summary>A <see cref="BackupChain"/> with its files, and the times of the first and last point that name it.</summary>
+/// <summary>A <see cref="BackupChain"/> with its files, and the times of the first and last restore point that refer to it.</summary>
 internal sealed record StoredChain(
     string Id, string Shard, long BaseOffset, StoredFile Base, StreamPosition End, PagedList<LogSegment> Log, PagedList<DatabaseEvent> Events,
     string? Replaces = null, long? FirstPointMs = null, long? LastPointMs = null)

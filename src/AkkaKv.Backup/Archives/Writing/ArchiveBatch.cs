@@ -24,7 +24,7 @@ internal sealed class ArchiveBatch
     public BackupChainUpdate ChangeOf(string chainId) => Changes.TryGetValue(chainId, out var change) ? change : Changes[chainId] = new BackupChainUpdate();
 }
 
-/// <summary>One chain's part of a <see cref="ArchiveBatch"/>.</summary>
+/// <summary>The changes that an <see cref="ArchiveBatch"/> makes to one backup chain (a snapshot and its log).</summary>
 internal sealed class BackupChainUpdate
 {
     public List<PooledBytes> Segments { get; } = [];

@@ -4,7 +4,7 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>Uploads one part of a base while the next is filled.</summary>
+/// <summary>Uploads a snapshot in parts; one part is uploaded while the next is being filled.</summary>
 internal sealed class BaseSnapshotWriter(ArchiveFiles files, string chainId, Action<StoredFile> completed, Action<Task> discarding, CancellationToken closed)
     : IBaseSnapshotWriter
 {

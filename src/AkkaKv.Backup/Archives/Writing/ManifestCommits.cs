@@ -3,9 +3,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>
-/// Decides which process may write a backup: only one can create the manifest with the next number. A new follower fences the old one by doing so.
-/// </summary>
+/// <summary>Decides which process may write a backup: only one can create the manifest with the next number. A new "backup follow" process fences off the old one by creating that manifest.</summary>
 internal static class ManifestCommits
 {
     private const int TakeoverAttempts = 5;
@@ -39,7 +37,7 @@ internal static class ManifestCommits
             return false;
         }
 
-        // The name is also free if another follower has used it, committed a later manifest and deleted this one.
+        // The manifest's name is also free if another "backup follow" process has used it, committed a later manifest and deleted this one.
         var entries = await files.ListAsync(backup.Name, stop);
         var isOvertaken = entries.Files.Any(file => ArchiveNames.SequenceOf(file, ArchiveNames.ManifestPrefix) > manifest.Sequence);
         var predecessor = manifest.Sequence > 1
