@@ -9,7 +9,7 @@ namespace AkkaKv.Backup.Copying;
 /// </summary>
 /// <param name="loop">The job's event loop.</param>
 /// <param name="target">The cluster that the copy writes to.</param>
-/// <param name="sourceName">The source's description, which every copy from that source writes into the target's mark keys.</param>
+/// <param name="sourceName">The source's description, which every copy from that source writes into the target's marker keys.</param>
 /// <param name="options">The copy's options, which say what the first load may remove.</param>
 /// <param name="progress">The job's progress.</param>
 internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, string sourceName, CopyOptions options, JobProgress progress)

@@ -22,7 +22,7 @@ internal sealed class DatabaseMap
 
     public int this[int database] => _swapsLeft == 0 ? database : _finalNumbers.GetValueOrDefault(database, database);
 
-    /// <summary>Records that the replay has reached a SWAPDB. Returns false if it is not the SWAPDB that was expected.</summary>
+    /// <summary>Records that the replay has reached a SWAPDB. Returns false if no further SWAPDB was expected.</summary>
     public bool TryPassSwap(int first, int second)
     {
         if (_swapsLeft == 0)

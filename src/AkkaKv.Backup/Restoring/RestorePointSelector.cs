@@ -56,10 +56,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
         ?? throw new BackupException(BackupFailureKind.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
 
-    /// <summary>
-    /// Whether a later point is close enough to represent the requested time. Each chain must end soon after that time, at the point or at a flush. A point
-    /// that continues no earlier chain is another backup, which may already contain the data loss.
-    /// </summary>
+    /// <summary>Whether a later restore point is close enough to represent the requested time. Each shard's log must end soon after that time, at the point or at a flush. A point that continues no earlier log belongs to another backup, which may have been taken after the data was lost.</summary>
     private async Task<bool> IsNearAsync(RestorePoint before, RestorePoint later, CancellationToken stop)
     {
         var continues = later.TimeMs == atMs;

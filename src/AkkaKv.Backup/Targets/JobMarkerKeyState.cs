@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>The state of one mark key, which a restore or copy sets in each target shard to track its transactions.</summary>
+/// <summary>The state of one marker key, which a restore or copy sets in each target shard to track its transactions.</summary>
 internal sealed class JobMarkerKeyState(string key)
 {
     public string Key => key;
@@ -8,10 +8,10 @@ internal sealed class JobMarkerKeyState(string key)
     /// <summary>The slots whose writes this marker key tracks.</summary>
     public SlotSet Slots { get; set; } = SlotSet.None;
 
-    /// <summary>The mark key's last acknowledged value; null: no value is expected.</summary>
+    /// <summary>The marker key's last acknowledged value; null: no value is expected.</summary>
     public string? Confirmed { get; set; }
 
-    /// <summary>The mark value set by a transaction whose outcome is unknown, and the callback to run if the transaction was applied.</summary>
+    /// <summary>The marker value set by a transaction whose outcome is unknown, and the callback to run if the transaction was applied.</summary>
     public (string Value, Action? OnApplied)? Pending { get; set; }
 
     /// <summary>Records the marker key's final value, which no transaction in flight can change any more.</summary>

@@ -4,18 +4,18 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>
-/// The value of a mark: a key in database 0 of each shard that tells operators of an unfinished job, and tells the job which transaction the shard has applied
+/// The value of a marker key: a key in database 0 of each shard that tells operators of an unfinished job, and tells the job which transaction the shard has applied
 /// last.
 /// </summary>
-/// <param name="Job">The kind of job that set the mark: "restore" or "copy".</param>
+/// <param name="Job">The kind of job that set the marker key: "restore" or "copy".</param>
 /// <param name="Description">A description of the job's source, for operators.</param>
-/// <param name="Run">A random id of the process that writes the mark.</param>
+/// <param name="Run">A random id of the process that writes the marker key.</param>
 internal sealed record JobMarkerValue(string Job, string Description, string Run)
 {
     public const string KeyPattern = "akkakv:*";
     private const string Separator = " | ";
 
-    /// <summary>A number that grows with each transaction of the run, so that no mark value stands for two states.</summary>
+    /// <summary>A number that grows with each transaction of the run, so that no marker value stands for two states.</summary>
     public long Sequence { get; init; }
 
     /// <summary>The number of marker keys that the run has set, so that a reader can detect a missing one.</summary>

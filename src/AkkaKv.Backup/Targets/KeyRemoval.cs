@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>Removes a target's keys, except the mark keys of a restore or copy.</summary>
+/// <summary>Removes a target's keys, except the marker keys of a restore or copy.</summary>
 internal sealed class KeyRemoval(TargetMasters masters, TargetOwnership claim, BatchSender sender)
 {
     public async Task RunAsync(SlotSet slots, int? database, byte[]? glob, bool mayFlush, CancellationToken stop)

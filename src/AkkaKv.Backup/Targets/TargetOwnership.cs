@@ -4,8 +4,8 @@ namespace AkkaKv.Backup.Targets;
 
 /// <summary>One run's ownership of a target: it keeps a marker key in each shard, keeps import-mode on, and uses the marker keys to detect lost writes after a failure.</summary>
 /// <remarks>
-/// Every transaction sets a new value of its shard's mark, under a WATCH that was acknowledged before the transaction was sent. A new connection first rewrites
-/// each mark, wherever its slot is by then. That aborts any transaction still in flight, so the value shows for certain whether the last one was applied. Any
+/// Every transaction sets a new value of its shard's marker key, under a WATCH that was acknowledged before the transaction was sent. A new connection first rewrites
+/// each marker key, wherever its slot is by then. That aborts any transaction still in flight, so the value shows for certain whether the last one was applied. Any
 /// other value means lost writes, or a newer run.
 /// </remarks>
 internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, TargetOptions options)
@@ -14,7 +14,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     private readonly List<JobMarkerKeyState> _marks = [];
     private readonly Dictionary<TargetShard, JobMarkerKeyState> _markOf = [];
 
-    /// <summary>The ids of earlier runs whose mark keys this run found at its start, and may replace.</summary>
+    /// <summary>The ids of earlier runs whose marker keys this run found at its start, and may replace.</summary>
     private HashSet<string>? _formerRuns;
 
     /// <summary>The masters at the last complete recovery.</summary>
@@ -81,7 +81,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }),
         stop);
 
-    /// <summary>Removes the mark keys of this run and of earlier runs.</summary>
+    /// <summary>Removes the marker keys of this run and of earlier runs.</summary>
     public Task RemoveMarksAsync(CancellationToken stop) => masters.RetryAsync(() => RemoveMarksExceptAsync([], stop), stop);
 
     private async Task RecoverAsync(CancellationToken stop)
@@ -173,7 +173,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>Returns why a shard may have lost data even though all mark keys have the expected values, or null.</summary>
+    /// <summary>Returns why a shard may have lost data even though all marker keys have the expected values, or null.</summary>
     private string? FindLossWithoutTrace(TargetShard shard)
     {
         if (_known is null || !KeepsImportMode)
@@ -251,7 +251,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
             foreach (var (key, value) in surplus)
             {
-                // DELIFEQ makes a late duplicate of the deletion harmless. An earlier run's mark needs DEL, because that run may keep changing the value.
+                // DELIFEQ makes a late duplicate of the deletion harmless. An earlier run's marker key needs DEL, because that run may keep changing the value.
                 await masters.OwnerOf(key).Connection.RequireAsync(JobMarkerValue.Parse(value).Run == _identity.Run
                     ? ["DELIFEQ", key, value]
                     : ["DEL", key], stop);

@@ -70,7 +70,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         }
     }
 
-    /// <summary>Finds the mark keys of all runs. In a large database, asking for every possible name is cheaper than searching.</summary>
+    /// <summary>Finds the marker keys of all runs. In a large database, asking for every possible name is cheaper than searching.</summary>
     public async Task<IEnumerable<(string Key, string Value)>> FindMarksAsync(CancellationToken stop)
     {
         var keys = (await connection.RequireAsync(["DBSIZE"], stop)).Integer <= KeySlot.Count

@@ -1,10 +1,10 @@
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>The keys and users on the target of a restore or copy, and any unfinished job there.</summary>
-/// <param name="Keys">The number of keys in all shards and databases, without mark keys.</param>
+/// <param name="Keys">The number of keys in all shards and databases, without marker keys.</param>
 /// <param name="Shards">The number of shards that have slots.</param>
 /// <param name="Databases">The smallest number of databases of any master.</param>
-/// <param name="Mark">The mark of an unfinished restore or copy; null if there is none.</param>
+/// <param name="Mark">The unfinished restore or copy that the marker keys describe; null if there is none.</param>
 /// <param name="Users">The names of the users of any master, in Latin-1.</param>
 /// <param name="ProtectedUsers">Users whose change could lock out this tool or the replicas.</param>
 internal sealed record TargetState(

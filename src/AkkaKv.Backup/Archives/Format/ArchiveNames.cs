@@ -33,7 +33,7 @@ internal static partial class ArchiveNames
 
     public static string Root(string backup, string prefix, long sequence) => $"{backup}/{prefix}{sequence:D12}.json";
 
-    /// <summary>Parses the sequence number from the name of a manifest or spare manifest; null for any other file.</summary>
+    /// <summary>Parses the sequence number from the name of a manifest or fallback manifest; null for any other file.</summary>
     public static long? SequenceOf(string file, string prefix) =>
         file.Length == prefix.Length + 17 && file.StartsWith(prefix, StringComparison.Ordinal) && file.EndsWith(".json", StringComparison.Ordinal)
         && long.TryParse(file.AsSpan(prefix.Length, 12), NumberStyles.None, CultureInfo.InvariantCulture, out var sequence)
