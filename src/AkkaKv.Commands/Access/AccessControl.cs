@@ -60,7 +60,7 @@ internal sealed class AccessControl
     /// <summary>The user of connections that have not logged in; it always exists.</summary>
     public AclUser Default { get; }
 
-    /// <summary>Whether rules and refusals are worded as by Redis 8.</summary>
+    /// <summary>Whether ACL rules and denial messages use Redis 8's wording.</summary>
     public bool RepliesAsRedis8 { get; private init; }
 
     /// <summary>How many databases the server has.</summary>
@@ -69,7 +69,7 @@ internal sealed class AccessControl
     /// <summary>The log of denied commands and logins.</summary>
     public AclLog Log { get; } = new();
 
-    /// <summary>The passwords that come from files.</summary>
+    /// <summary>The user passwords that are read from password files.</summary>
     public FilePasswords Files { get; } = new();
 
     /// <summary>All ACL users, sorted by name.</summary>
@@ -141,7 +141,7 @@ internal sealed class AccessControl
     /// <summary>The user with this name and password; null if there is none or it is disabled.</summary>
     public AclUser? Authenticate(string name, ReadOnlySpan<byte> password) => Find(name) is { } user && user.Accepts(password) ? user : null;
 
-    /// <summary>Whether a user may run a request in a database, and if not, why.</summary>
+    /// <summary>Checks whether a user may run a request in a database, and returns the reason if not.</summary>
     public AclDenial Check(AclUser user, CommandRow row, in Arguments request, int database)
     {
         if (user.HasAllPermissions)

@@ -89,7 +89,7 @@ public static class AclFile
             .Select(user => $"user {user.Name} "
                 + $"{UserRules.Describe(user, access.RepliesAsRedis8 ? AclRuleFormat.Given : AclRuleFormat.Portable, access.RepliesAsRedis8)}\n"));
 
-    /// <summary>A rule is quoted only if it names an unknown command or category; other rules might contain secrets.</summary>
+    /// <summary>An error message quotes an ACL rule only if it names an unknown command or category; other rules might contain secrets.</summary>
     private static string Describe(string place, string rule, string error) =>
         error == SelectorRules.Unknown ? $"{place}: Error in applying operation '{rule}': {error}. "
         : error.StartsWith("Unmatched", StringComparison.Ordinal) ? $"{place}: Unmatched parenthesis in selector definition."

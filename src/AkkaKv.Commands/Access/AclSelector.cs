@@ -31,7 +31,7 @@ internal sealed class AclSelector
     /// <summary>The ACL rules, as given, that produced <see cref="Commands"/>.</summary>
     public LiteralCommandRules Given { get; }
 
-    /// <summary>The allowed databases, sorted; null: all. The array is replaced, never changed.</summary>
+    /// <summary>The allowed database numbers, sorted; null means all databases. The array is replaced, never modified.</summary>
     public int[]? Databases { get; set; }
 
     /// <summary>Whether all keys may be read and changed; there are no patterns then.</summary>

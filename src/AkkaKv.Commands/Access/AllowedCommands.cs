@@ -31,7 +31,7 @@ internal sealed class AllowedCommands
     /// <summary>Whether every command is allowed, so that the check can be skipped.</summary>
     public bool IsAll { get; private set; }
 
-    /// <summary>Whether the rules began with all commands, so that commands of later versions are allowed too.</summary>
+    /// <summary>Whether the ACL rules began with +@all, so that commands added in later versions are allowed too.</summary>
     public bool IncludesFuture { get; private set; }
 
     public AllowedCommands Clone() => new(this);
@@ -71,7 +71,7 @@ internal sealed class AllowedCommands
         }
     }
 
-    /// <summary>Allows a command with a first argument.</summary>
+    /// <summary>Allows a command only when it is called with the given first argument.</summary>
     public void AddFirstArgument(CommandRow row, string argument)
     {
         if (!_firstArguments.TryGetValue(row.Id, out List<string>? arguments))

@@ -38,10 +38,7 @@ public static class CertificateLogin
 
     internal static AclLogEntry Refusal(IReadOnlyList<string> names) => new(AclReason.Certificate, AclOrigin.TopLevel, "", AclFile.AsBytes(names[^1]));
 
-    /// <summary>
-    /// A router's clients must not inherit the user of the router's certificate. Each of its connections begins with CLIENT ROUTED. That is checked here and
-    /// not by the handler, which may never run.
-    /// </summary>
+    /// <summary>Whether the request is CLIENT ROUTED, with which every router connection begins. A router's clients must not inherit the user of the router's certificate. The check is made here because the command's handler may never run.</summary>
     private static bool IsFromRouter(in Arguments request) =>
         request.Count > 1 && Ascii.EqualsIgnoreCase(request[0], "CLIENT"u8) && Ascii.EqualsIgnoreCase(request[1], "ROUTED"u8);
 }

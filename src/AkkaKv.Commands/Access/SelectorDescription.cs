@@ -66,7 +66,7 @@ internal static class SelectorDescription
 
         foreach (CommandRow row in selector.Table.RowsAndSubcommands)
         {
-            // Rules that are kept as given are in lower case, and both forms must read back to the same text.
+            // Use lower case, like the ACL rules that are kept as given: computed and given rules must both yield the same text when they are read back.
             string name = row.FullName.ToLowerInvariant();
             bool isAllowed = wanted.Contains(row);
             if (isAllowed != reached.Contains(row))

@@ -62,7 +62,7 @@ internal static class SelectorRules
         };
     }
 
-    /// <summary>The row of a command or subcommand (<c>config|get</c>), served or not; null if Redis has none.</summary>
+    /// <summary>The command table row of a command or subcommand (<c>config|get</c>), implemented or not; null if Redis has no such command.</summary>
     public static CommandRow? FindRow(CommandTable table, string name)
     {
         string[] parts = name.Split('|');

@@ -133,9 +133,7 @@ internal static class UserSessions
         return null;
     }
 
-    /// <summary>
-    /// The database in which the connection's next command runs: a queued one follows the last queued SELECT. EXEC checks each command again.
-    /// </summary>
+    /// <summary>The database in which the connection's next command will run. In a transaction, the last queued SELECT determines it. EXEC repeats the ACL check for each command.</summary>
     private static int NextDatabase(CommandEngine engine, ClientSession session) =>
         session.Transaction?.LastSelect is { } select && DatabaseRules.TryRead(select.Arguments.View[1], engine.Access.DatabaseCount, out int database)
             ? database

@@ -15,10 +15,7 @@ namespace AkkaKv.Commands.Cluster;
 /// </remarks>
 public sealed class ClusterSettingsWait : ISessionHost
 {
-    /// <summary>
-    /// How long to wait for the cluster's settings in the stream from a master of an earlier release, which does not answer a request for them. It sends them
-    /// at the start of the replication stream or of a slot import, which takes far less time.
-    /// </summary>
+    /// <summary>How long to wait for the cluster's settings from a master of an earlier release, which does not answer a request for them. Such a master sends them at the start of the replication stream or of a slot import, which takes far less time.</summary>
     private const long StreamMs = 3_000;
 
     /// <summary>
@@ -47,12 +44,12 @@ public sealed class ClusterSettingsWait : ISessionHost
     /// <summary>The error for clients while the node waits for the cluster's settings. Clients treat it like LOADING at any start.</summary>
     internal static ReadOnlySpan<byte> Error => "LOADING This node does not have the users and settings of its cluster yet"u8;
 
-    /// <summary>Whether this node's users and settings are authoritative: routers send their changes to it.</summary>
+    /// <summary>Whether this node's users and settings are authoritative, because routers send changes of users and settings to this node.</summary>
     public static bool IsSource(CommandEngine engine) =>
         !engine.Replication.IsReplica && engine.Server.Loading is null && engine.Cluster is { View.Map: { } map } cluster
             && map.RangesOf(cluster.ShardName).Count > 0;
 
-    /// <summary>Advances the wait; call it several times a second. Returns whether the cluster's settings should still be requested.</summary>
+    /// <summary>Updates the wait for the cluster's settings; call it several times a second. Returns whether the settings should still be requested.</summary>
     public bool Poll(CommandEngine engine, long now)
     {
         _wasOpen ??= engine.Access.Default.IsOpen;
@@ -112,7 +109,7 @@ public sealed class ClusterSettingsWait : ISessionHost
             return false;
         }
 
-        // A node without a cluster view has only its own files, and an operator may read the loaded data.
+        // A node that does not know its cluster has only its own files to go by, and an operator may read the data loaded from them.
         return (flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
             || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || (engine.Replication.IsReplica && engine.Replication.IsMasterLinkUp)))
             || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor"

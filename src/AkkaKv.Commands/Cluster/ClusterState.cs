@@ -34,10 +34,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The version of the slot map that the host has on disk; null if it does not persist the map.</summary>
     public long? DurableMapVersion { get; set; }
 
-    /// <summary>
-    /// Whether the map of <see cref="View"/> is on disk. Keys are deleted only under such a map, so that sentinels that lose their state can learn the new
-    /// owner.
-    /// </summary>
+    /// <summary>Whether the slot map of <see cref="View"/> is on disk. Keys of other shards' slots are deleted only then, so that sentinels that lose their state can learn the new owner.</summary>
     public bool IsMapDurable => !(DurableMapVersion < View.Map?.Version);
 
     /// <summary>Whether the slots and the nodes of all shards are known.</summary>
@@ -67,7 +64,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The running measurement of each slot's load; usually null.</summary>
     internal SlotLoadSurvey? Survey { get; set; }
 
-    /// <summary>Whether requests for any slot are held; usually false.</summary>
+    /// <summary>Whether requests for any slot must wait until its owner is decided; usually false.</summary>
     public bool HoldsAny { get; private set; }
 
     /// <summary>Lists all nodes for a joining node, in the format of <see cref="Slots.ClusterBootstrap.ToGossip"/>.</summary>

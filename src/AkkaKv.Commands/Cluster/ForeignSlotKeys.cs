@@ -22,13 +22,13 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     private bool _needsRecheck = true;
     private long _strayKeysReported;
 
-    /// <summary>Tracks which foreign keys may be deleted.</summary>
+    /// <summary>Tracks which keys of other shards' slots may be deleted.</summary>
     public ForeignSlotRemovalProofs Proofs { get; } = new();
 
-    /// <summary>Whether obsolete foreign keys are still being removed.</summary>
+    /// <summary>Whether obsolete keys of other shards' slots are still being removed.</summary>
     public bool IsRemoving => _isRemoving;
 
-    /// <summary>The slots that have stray keys: no import needs them, and nothing proves that their owner has them.</summary>
+    /// <summary>The other shards' slots that have stray keys here: no import needs those keys, and nothing proves that the slot's owner has them.</summary>
     public IEnumerable<int> StraySlots => MayHaveAny && engine.Cluster is { View.Map: { } map } cluster
         ? Enumerable.Range(0, KeySlot.Count)
             .Where(slot => !cluster.Owns(slot) && !Proofs.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)
@@ -39,7 +39,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     /// </summary>
     private bool MayHaveAny => _hasAny || _needsRecheck || engine.Replication.IsReplica;
 
-    /// <summary>Schedules a recheck for foreign keys after a change to the slot map, the role, the removal proofs or the data set.</summary>
+    /// <summary>Schedules a new check for keys of other shards' slots, after a change to the slot map, the role, the data set or the set of slots whose keys may be deleted.</summary>
     public void RequestRecheck() => _needsRecheck = true;
 
     /// <summary>Schedules the removal of the keys of the given slots.</summary>
@@ -84,7 +84,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     /// <summary>The number of keys in all databases that are hidden because other shards own their slots.</summary>
     public long CountAll() => Enumerable.Range(0, engine.Store.DatabaseCount).Sum(index => CountIn(engine.Store[index]));
 
-    /// <summary>The number of foreign keys that no import needs and that their slot's owner may lack.</summary>
+    /// <summary>The number of keys in other shards' slots that no import needs and that the slot's owner may lack.</summary>
     public long CountStray() => CountAll() == 0 ? 0 : StraySlots.Sum(CountOf);
 
     /// <summary>How many keys of a slot there are in all databases.</summary>
@@ -99,7 +99,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
         return count;
     }
 
-    /// <summary>Removes a few obsolete foreign keys; false if there was nothing to do.</summary>
+    /// <summary>Removes a few obsolete keys of other shards' slots; false if there was nothing to do.</summary>
     public bool RemoveSome(long nowMs)
     {
         // Without a lease the slot map may be stale, so delete nothing.

@@ -29,7 +29,7 @@ internal sealed class ForeignSlotRemovalProofs
     /// <summary>Whether the keys of a slot may exist nowhere else.</summary>
     public bool MayBeOnlyCopy(int slot) => _origins[slot] == SlotKeyOrigin.Unknown;
 
-    /// <summary>Updates the proofs for a new slot map. A map whose version is not newer invalidates all proofs.</summary>
+    /// <summary>Updates, for a new slot map, which slots' keys may be deleted. A map whose version is not newer invalidates all evidence gathered so far.</summary>
     /// <param name="shard">The name of this node's shard.</param>
     /// <param name="before">The last map that this process knew; null: none.</param>
     /// <param name="after">The new slot map.</param>
@@ -65,7 +65,7 @@ internal sealed class ForeignSlotRemovalProofs
         }
     }
 
-    /// <summary>Allows removal of these slots' keys, because the source resends them from the start or an operator requested it.</summary>
+    /// <summary>Allows removal of these slots' keys, because the source of a slot move resends them from the start or an operator requested the removal.</summary>
     public void Allow(IEnumerable<int> slots)
     {
         foreach (int slot in slots)
@@ -74,7 +74,7 @@ internal sealed class ForeignSlotRemovalProofs
         }
     }
 
-    /// <summary>Revokes a slot's proof because new keys may arrive, which the proof does not cover.</summary>
+    /// <summary>Withdraws the permission to delete a slot's keys, because new keys may arrive that the slot's owner is not known to have.</summary>
     public void Revoke(int slot)
     {
         if (AllowsRemoval(slot))
@@ -92,7 +92,7 @@ internal sealed class ForeignSlotRemovalProofs
         }
     }
 
-    /// <summary>Drops all proofs that foreign keys may be deleted, because a data set of unknown origin has been loaded.</summary>
+    /// <summary>Withdraws all permissions to delete keys of other shards' slots, because a data set of unknown origin has been loaded.</summary>
     public void Forget() => Array.Clear(_origins);
 
     /// <summary>Enumerates the slot numbers of a move.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>One attempt to import the slots of a move. Only the source's connection sees their keys before the slots belong to this shard.</summary>
+/// <summary>One attempt to import the slots of a move. Until this shard owns the slots, only the connection from the source master sees their keys.</summary>
 /// <param name="move">The slot move being imported.</param>
 /// <param name="session">The connection from the move's source master.</param>
 internal sealed class SlotImport(SlotMove move, ClientSession session)

@@ -9,10 +9,7 @@ namespace AkkaKv.Commands.Cluster;
 /// Marks the writes in the replication stream that only copy or remove keys for a slot move, so that replicas publish no keyspace events for them. A replica
 /// cannot infer this from its slot map, which is not part of the stream and may be ahead of it or behind.
 /// </summary>
-/// <remarks>
-/// A slot-move mark applies to the next write or transaction. It is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier releases
-/// ignore.
-/// </remarks>
+/// <remarks>The marker that flags the next write or transaction as part of a slot move is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier releases ignore.</remarks>
 internal sealed class SlotMoveMarks(CommandEngine engine)
 {
     private static readonly OwnedArguments Mark = new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), "slot-move"u8.ToArray());
@@ -22,9 +19,7 @@ internal sealed class SlotMoveMarks(CommandEngine engine)
     /// <summary>On a replica: whether the master's current write belongs to a move.</summary>
     public bool IsMarked => _markedBy is not null;
 
-    /// <summary>
-    /// On a master: marks the next propagated write as part of a move. No mark is sent if keyspace events are off, or inside a client's transaction.
-    /// </summary>
+    /// <summary>On a master: sends replicas a REPLCONF that flags the next propagated write as part of a slot move. Nothing is sent if keyspace events are off, or inside a client's transaction.</summary>
     public void Send()
     {
         if (engine.Settings.NotifyKeyspaceEvents != KeyspaceEvents.None && !engine.Propagation.IsInGroup)
@@ -33,7 +28,7 @@ internal sealed class SlotMoveMarks(CommandEngine engine)
         }
     }
 
-    /// <summary>Handles a REPLCONF; false if it is not a slot-move mark from the master.</summary>
+    /// <summary>Handles the master's <c>REPLCONF capa slot-move</c>, which flags the next write as part of a slot move; false for any other REPLCONF.</summary>
     public bool TryTake(ClientSession session, in Arguments request)
     {
         if (session.Kind != SessionKind.Master || request.Count != 3 || !request[2].SequenceEqual(Mark.View[2]))
@@ -45,7 +40,7 @@ internal sealed class SlotMoveMarks(CommandEngine engine)
         return true;
     }
 
-    /// <summary>Clears the slot-move mark once the marked write has been executed.</summary>
+    /// <summary>Clears the flag that says the master's write belongs to a slot move, once that write has been executed.</summary>
     public void Executed(ClientSession session, CommandRow row)
     {
         if (_markedBy == session && (row.Has(CommandFlags.Write) || row == engine.ExecRow))
@@ -54,7 +49,7 @@ internal sealed class SlotMoveMarks(CommandEngine engine)
         }
     }
 
-    /// <summary>Clears the slot-move mark when the connection that sent it closes. The next connection may carry another master's writes.</summary>
+    /// <summary>Clears the flag that says the next write belongs to a slot move, when the connection that set it closes. The next connection may carry another master's writes.</summary>
     public void Disconnected(ClientSession session)
     {
         if (_markedBy == session)

@@ -96,7 +96,7 @@ public sealed class SlotMoveStream
             MovingKeyOverlap concern = Follow(_batch[i]);
             if (concern != MovingKeyOverlap.None && isPartly)
             {
-                // The values that are sent already include the last command's effect, so no command of the batch may be applied on top.
+                // The values sent to the target already include the effect of the batch's last command, so none of the batch's commands may be sent as well.
                 SendValues(_batch[i]);
             }
             else if (concern != MovingKeyOverlap.None)

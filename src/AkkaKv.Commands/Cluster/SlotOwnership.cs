@@ -149,7 +149,7 @@ public sealed class SlotOwnership
     /// Tries to give up this node's shard assignment, after which its data is set aside and imports are refused. Allowed only if the shard has no slots and
     /// none are moving to it. A node without a slot map must have no keys.
     /// </summary>
-    /// <param name="isWanted">Whether a replica may leave a shard that has slots, because a user asked for it or enough other nodes have the data.</param>
+    /// <param name="isWanted">Whether a replica may leave a shard that has slots, because a user requested it or enough other nodes have the data.</param>
     public bool TryGiveUpAssignment(bool isWanted)
     {
         if ((isWanted && _engine.Replication.IsReplica) || !HasNeededData())
@@ -174,7 +174,7 @@ public sealed class SlotOwnership
     internal string? BeginImport(ClientSession session, string moveId) =>
         _isGivenUp ? "TRYAGAIN This node is about to belong to no shard" : Imports.Begin(session, moveId);
 
-    /// <summary>Schedules the removal of foreign keys. If some may be the only copy, the data files are set aside first. Returns an error, or null.</summary>
+    /// <summary>Schedules the removal of keys in other shards' slots. If some may be the only copy, a copy of the data files is kept first. Returns an error, or null.</summary>
     internal string? DiscardKeys(IReadOnlyList<int> slots)
     {
         ForeignSlotKeys foreign = _engine.ForeignKeys;
@@ -194,7 +194,7 @@ public sealed class SlotOwnership
         return null;
     }
 
-    /// <summary>Updates slot imports and foreign keys after the node has become a master or a replica.</summary>
+    /// <summary>Updates slot imports, and the handling of keys in other shards' slots, after the node has become a master or a replica.</summary>
     internal void RoleChanged()
     {
         Imports.RoleChanged();
@@ -214,10 +214,10 @@ public sealed class SlotOwnership
 
     private void SlotsLost(ClusterState cluster)
     {
-        // The new owner does not know what clients have read here, keys that do not exist included.
+        // The slots' new owner does not know which keys clients have read here (including missing keys), so it could not invalidate their caches.
         _engine.Tracking.InvalidateAll();
 
-        // Only the master that moved the slots has released their blocked clients. Those of a replica are redirected now.
+        // Only the master that moved the slots has already released the clients blocked on them. A replica's blocked clients are redirected now.
         _engine.Waiting.HoldBack(slot => !cluster.Owns(slot));
     }
 

@@ -193,7 +193,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return "ERR Script attempted to access the whole keyspace, but runs on one of several shards; send this command outside of a script"u8;
         }
 
-        // A script that declares a key of another slot has not waited for the move.
+        // A script that declared a key of another slot was not held back for this slot's move.
         return cluster.HoldsAny && row.Has(CommandFlags.Write) && !engine.Replication.IsReplica
             ? "ERR Script attempted to change all keys while a slot is changing its shard"u8
             : default;

@@ -50,7 +50,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
     /// <summary>Records that a client's request is being executed.</summary>
     public void NoteRequest() => _othersHadTurns = true;
 
-    /// <summary>Signals new background work, which begins at the end of the current turn.</summary>
+    /// <summary>Signals new background work, which begins after the current batch of requests.</summary>
     public void Wake() => _hasWorkLeft = true;
 
     /// <summary>Runs the time-driven background jobs and one slice of background work. Called several times a second.</summary>
@@ -62,7 +62,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
         ClaimWaits.SignalIdle(nowMs);
     }
 
-    /// <summary>Runs a slice of background work at the end of a turn, if its share of the time allows.</summary>
+    /// <summary>Runs a slice of background work after a batch of requests, if its share of the time allows.</summary>
     public void EndTurn(long nowMs)
     {
         if (_hasWorkLeft ? engine.Server.TimestampNanoseconds >= _restsUntil : engine.Store.ReclaimCount > 0)
@@ -71,9 +71,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
         }
     }
 
-    /// <summary>
-    /// Continues unfinished work after queued messages have had their turn. If no request ran meanwhile, the server is idle and the time share does not apply.
-    /// </summary>
+    /// <summary>Continues unfinished background work after the queued messages have been processed. If no request ran meanwhile, the server is idle and the work's time share is not limited.</summary>
     public void Continue(long nowMs)
     {
         if (!_hasWorkLeft)

@@ -157,7 +157,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Replies to the client of a finished MIGRATE, and lets the requests that it held be retried.</summary>
+    /// <summary>Replies to the client of a finished MIGRATE, and retries the requests that waited for the migrating keys.</summary>
     public void EndMigration(Migration migration, Action<ReplyWriter> answer)
     {
         _migrationEnded = true;
@@ -179,7 +179,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         Finish(session);
     }
 
-    /// <summary>Lets requests that wait for slot ownership to be decided be retried.</summary>
+    /// <summary>Marks the requests that wait for a decision on slot ownership as ready to be retried.</summary>
     public void SlotsDecided() => _slotsDecided = true;
 
     /// <summary>Holds the clients blocked on keys in these slots. Their requests rerun once the slots' owner is decided.</summary>
@@ -328,7 +328,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Isolates internal errors in a held request from the other held requests and from the client in whose turn they run.</summary>
+    /// <summary>Runs a held request so that an internal error in it affects neither the other held requests nor the client whose requests are currently being processed.</summary>
     private ExecutionResult ExecuteHeldBack(ClientSession session, HeldBackRequest request, long nowMs)
     {
         try

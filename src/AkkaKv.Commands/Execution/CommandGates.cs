@@ -277,7 +277,7 @@ internal sealed class CommandGates
             && (session.Transaction is null || row == _engine.ExecRow)
         && (session.IsFromFormerTerm ? row.MayRevealData : (FlagsWithTransaction(session, row, request) & CommandFlags.Write) != 0);
 
-    /// <summary>Whether the command is replicated to the whole shard when sent through a router. It is then held like a write.</summary>
+    /// <summary>Whether the command is replicated to all nodes of the shard when sent through a router. A pause then delays it like a write.</summary>
     private bool IsForShard(CommandRow row) => _engine.ShardSettings.Has(row) || _engine.Scripts.Shared.Has(row);
 
     private bool MayChange(ClientSession session, CommandRow row, in Arguments request)

@@ -10,9 +10,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Runs commands that have passed the gates: alone, in a transaction, for a script or after blocking. Propagates each command and records its statistics.
-/// </summary>
+/// <summary>Runs commands that have passed the pre-execution checks: alone, in a transaction, for a script or after blocking. Propagates each command and records its statistics.</summary>
 internal sealed class CommandRunner
 {
     private readonly CommandEngine _engine;
@@ -131,8 +129,7 @@ internal sealed class CommandRunner
         }
         finally
         {
-            // End the group even after an internal error: the earlier commands have changed the store, and the next request must not become part of this
-            // transaction.
+            // End the propagated transaction even after an internal error: the earlier commands have changed the store, and the next request must not become part of this transaction.
             _propagation.EndGroup();
             _propagation.Suppress();
             _context.IsInTransaction = false;
@@ -183,7 +180,7 @@ internal sealed class CommandRunner
     {
         CallNested(session, row, request);
 
-        // As in Redis, a script that reads anything has read all keys that it was given.
+        // As in Redis, once a script reads anything, client-side caching tracks all keys that were passed to the script.
         if (_context.Session.Tracking is { RemembersReads: true } && row.Has(CommandFlags.ReadOnly))
         {
             _engine.Tracking.RememberKeys(_context.Session, _context.Row, _context.Args);

@@ -13,7 +13,7 @@ public sealed class ExpiryPolicy
     /// <summary>How many expired keys are removed between clock reads: some tens of microseconds of work.</summary>
     private const int KeysPerRound = 32;
 
-    /// <summary>How many entries of the expiry index are searched for deferred keys between clock reads.</summary>
+    /// <summary>How many entries of the expiry index are searched between clock reads for keys whose expiry was postponed during a slot move.</summary>
     private const int IndexEntriesPerRound = 1024;
 
     private readonly CommandEngine _engine;
@@ -34,10 +34,7 @@ public sealed class ExpiryPolicy
     /// <summary>Expires the keys that clients wrote on a writable replica.</summary>
     internal ReplicaExpiry OfReplica { get; }
 
-    /// <summary>
-    /// Whether this shard decides when a key has expired. It does not for a slot that it does not own or is handing over: the target has the key, and would
-    /// announce its expiry a second time. In <c>import-mode</c> the server that is being copied decides.
-    /// </summary>
+    /// <summary>Whether this shard decides when a key has expired. False for a slot that the shard does not own or is handing over: the target shard has the key, and the expiry would be announced twice. In <c>import-mode</c> the server that is being copied decides.</summary>
     internal bool Decides(ReadOnlySpan<byte> key)
     {
         if (_engine.Settings.ImportMode)
@@ -91,7 +88,7 @@ public sealed class ExpiryPolicy
             return _engine.Replication.IsReplica && _engine.Server.Loading is null && OfReplica.RemoveNext(nowMs);
         }
 
-        // No key's expiry is deferred while deferred keys are being reconsidered, so reconsidering them always ends.
+        // No further expiry is postponed while the postponed keys are being rechecked, so the recheck always ends.
         if (_isResuming && ResumeSome())
         {
             return true;

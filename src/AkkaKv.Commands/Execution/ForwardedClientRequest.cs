@@ -48,7 +48,7 @@ public sealed class ForwardedClientRequest
     /// <summary>How many replies come before the one that the client waits for.</summary>
     public int PrecedingReplyCount { get; }
 
-    /// <summary>Cancelled when the client disconnects. The request must then not be executed, unless it already was.</summary>
+    /// <summary>Cancelled when the client disconnects. The request must not be started after that.</summary>
     public CancellationToken Cancelled => _unwanted.Token;
 
     internal ClientSession Session { get; }

@@ -67,7 +67,7 @@ public sealed class Propagation
     /// <summary>Makes the next propagated command start with SELECT. Call it whenever a new consumer attaches to the stream.</summary>
     public void ForgetSelectedDatabase() => _selected = -1;
 
-    /// <summary>Whether a request's commands are being collected as a group, so that their changes are not in the stream yet.</summary>
+    /// <summary>Whether the commands of a transaction or script are still being collected, so that their changes are not in the replication stream yet.</summary>
     public bool IsInGroup => _grouping;
 
     private bool HasAudience => _stream.HasConsumers(_replication.IsReplica);
@@ -78,7 +78,7 @@ public sealed class Propagation
     /// <summary>Whether a script has turned propagation off.</summary>
     internal bool IsSuspended { get; set; }
 
-    /// <summary>The buffer for the next pending command's SELECT. The first SELECT goes before MULTI, as in Redis.</summary>
+    /// <summary>The buffer that receives a SELECT needed before the next command to propagate. The first SELECT goes before MULTI, as in Redis.</summary>
     private OutputBuffer BeforeNextPending => _pendingCount == 0 ? _scratch : _pending;
 
     internal void BeginCommand()

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Routes a request: finds its command, checks the gates, and then rejects, holds, queues or runs it.</summary>
+/// <summary>Dispatches a request: finds its command, runs the pre-execution checks, and then rejects, holds, queues or runs it.</summary>
 internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runner)
 {
     private readonly CommandEngine _engine = engine;

@@ -77,7 +77,7 @@ public interface IReplicationControl
     /// </summary>
     void Diverged();
 
-    /// <summary>Whether a backup or copy has read the stream since startup, and so may reconnect to continue.</summary>
+    /// <summary>Whether a backup or copy tool has read the replication stream since startup, and so may reconnect to continue.</summary>
     bool WasObserved => false;
 
     /// <summary>Whether a failover that FAILOVER began is under way.</summary>
@@ -204,7 +204,7 @@ public sealed record ReplicationFacts
     /// <summary>The node's cluster id; see <see cref="Slots.ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
 
-    /// <summary>How many backups and copies read the stream. They are not among the replicas.</summary>
+    /// <summary>How many backup and copy tools are reading the replication stream. They are not counted as replicas.</summary>
     public int Observers { get; init; }
 
     /// <summary>The state of FAILOVER as INFO shows it: <c>no-failover</c>, <c>waiting-for-sync</c> or <c>failover-in-progress</c>.</summary>

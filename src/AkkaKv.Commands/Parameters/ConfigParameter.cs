@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>The untyped view of a <see cref="Setting"/> row, which handles its value as text.</summary>
+/// <summary>A setting without its value type: this base class handles the value as text. <see cref="Setting"/> lists all settings.</summary>
 public abstract class ConfigParameter(string name, string? alias, string? path, SettingTraits traits)
 {
     /// <summary>The text that CONFIG GET shows instead of a secret.</summary>
@@ -33,7 +33,7 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     /// <summary>Sets the parameter's value from text. Returns Redis's error text, or null.</summary>
     public abstract string? Change(ServerSettings settings, string text);
 
-    /// <summary>Reads the value at <see cref="Path"/> and adds it to the other values, unless the setting's section reads it itself.</summary>
+    /// <summary>Reads the setting's value at its HOCON <see cref="Path"/> and adds it to the other values, unless the code for its configuration section parses the value separately.</summary>
     public abstract SettingValues Read(ISettingSource source, SettingValues others);
 
     /// <summary>Copies this setting's value into the live settings.</summary>
@@ -43,7 +43,7 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     internal abstract Action Remember(ServerSettings settings);
 }
 
-/// <summary>A row of <see cref="Setting"/> with the type of its value.</summary>
+/// <summary>A setting's definition together with the type of its value.</summary>
 public sealed class Setting<T> : ConfigParameter
     where T : notnull
 {

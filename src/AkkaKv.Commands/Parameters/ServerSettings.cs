@@ -202,7 +202,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>active-expire-effort</c>: the share of a busy server's time that expiry may use, from 1 (half) to 10 (three quarters).</summary>
     public int ActiveExpireEffort { get; set; } = 1;
 
-    /// <summary>The size limits of compact encodings. Once the engine exists, this is its store's own instance.</summary>
+    /// <summary>The size limits of compact encodings. Once the engine exists, the settings and the engine's store share this object.</summary>
     public EncodingLimits Encodings { get; internal set; } = new();
 
     /// <summary><c>notify-keyspace-events</c>: which keyspace events are published.</summary>

@@ -18,7 +18,7 @@ public abstract record SettingType
     /// <summary>Whether the value is written with a unit such as mb in a redis.conf.</summary>
     public bool IsSize { get; init; }
 
-    /// <summary>The error text at <c>redis-version</c> 7.0, if later versions list more choices in theirs.</summary>
+    /// <summary>The error text at <c>redis-version</c> 7.0, for a setting whose error lists more choices in later Redis versions.</summary>
     public string? RefusalOfRedis70 { get; init; }
 }
 

@@ -19,7 +19,7 @@ internal sealed class SharedScripts(CommandEngine engine)
     /// <summary>Whether the command changes the shard's shared scripts when sent through a router.</summary>
     public bool Has(CommandRow row) => row == _load || row == _flush;
 
-    /// <summary>Shares a script that was loaded or called by SHA-1, if its client needs that.</summary>
+    /// <summary>Replicates a script that was loaded or called by SHA-1, if the client needs it to survive a failover.</summary>
     public void Used(ClientSession by, CachedScript script)
     {
         if (!script.IsShared && NeedsSharing(by))
@@ -28,7 +28,7 @@ internal sealed class SharedScripts(CommandEngine engine)
         }
     }
 
-    /// <summary>Shares a script that EVAL has seen for the first time, if its client needs that.</summary>
+    /// <summary>Replicates a script that EVAL has seen for the first time, if the client needs it to survive a failover.</summary>
     public void Evaluated(ClientSession by, CachedScript script)
     {
         if (NeedsSharing(by) && engine.Scripts.Cache.Count <= OfEvalMax)

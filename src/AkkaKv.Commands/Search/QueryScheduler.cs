@@ -15,7 +15,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     /// <summary>The maximum number of queries that run interleaved. Further queries wait unstarted, so that their memory does not add up.</summary>
     public const int RunningMax = 32;
 
-    // Running queries may hold a quarter of maxmemory, within these bounds, and so may cursors.
+    // The memory limit for running queries, and separately for cursors, is a quarter of maxmemory, clamped to these bounds.
     private const long MemoryBytesMin = 16 * 1024 * 1024;
     private const long MemoryBytesMax = 512 * 1024 * 1024;
 
@@ -169,7 +169,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         }
         catch (Exception e)
         {
-            // A bug in one query must not affect the client in whose turn it runs.
+            // A bug in one query must not affect the unrelated client whose requests are currently being processed.
             engine.Server.Log(3, $"A query failed inside the server; its client is disconnected: {e}");
             engine.Closing.Abort(session, "a defect inside the server");
             engine.Waiting.Remove(session);

@@ -79,7 +79,7 @@ internal sealed class RunningQuery(CatalogEntry? entry, QuerySteps steps, ReplyW
             throw new SearchException("The index was dropped before the query could be executed");
         }
 
-        // An index that lacks keys would give a partial result, so the query's time goes into the build.
+        // An incomplete index would give a partial result, so the query's time slice is spent on building the index.
         if (entry is { IsBuilt: false })
         {
             Reset();

@@ -70,7 +70,7 @@ public sealed class ClientSession
     /// <summary>The client's last command as its router has reported it.</summary>
     internal CommandRow? ReportedCommand { get; set; }
 
-    /// <summary>The client's address as operators see it. <see cref="Address"/> decides about access.</summary>
+    /// <summary>The client's address as shown to operators. Access checks use <see cref="Address"/> instead.</summary>
     public string ShownAddress => Router is { Role: not RouterLinkRole.Shared } link ? link.Address : Address;
 
     /// <summary>The address that the client connected to, as operators see it.</summary>
@@ -160,7 +160,7 @@ public sealed class ClientSession
     /// <summary>Whether the session has executed a command whose reply may reveal data. Refused commands do not count. The host resets it.</summary>
     public bool HasTouchedData { get; set; }
 
-    /// <summary>Like <see cref="HasTouchedData"/>, but EXEC itself does not count. A sentinel changes a node's role in a transaction.</summary>
+    /// <summary>Like <see cref="HasTouchedData"/>, but EXEC itself does not set it, because a sentinel uses a transaction to change a node's role.</summary>
     public bool HasRunDataCommand { get; set; }
 
     /// <summary>The effects on data of the session's commands since the host last reset this property.</summary>
@@ -205,7 +205,7 @@ public sealed class ClientSession
     /// <summary>CLIENT CAPA replay: this import source sends a replication stream, which may have effects that ordinary clients cannot cause.</summary>
     internal bool ReplaysStream { get; set; }
 
-    /// <summary>Whether the stream comes from Redis 8, which propagates XGROUP CREATE without the cap that it applied to ENTRIESREAD.</summary>
+    /// <summary>Whether the replication stream comes from Redis 8, which propagates XGROUP CREATE with the original ENTRIESREAD instead of the capped value that it stored.</summary>
     public bool IsFromRedis8 { get; set; }
 
     /// <summary>The connection's traffic counters.</summary>

@@ -13,9 +13,7 @@ public sealed class RouterSessions(CommandEngine engine)
 
     private long MonotonicMs => engine.Server.TimestampNanoseconds / 1_000_000;
 
-    /// <summary>
-    /// Whether <paramref name="asker"/> sees a connection as a client. Behind a router each client counts once, and the router's own connections do not.
-    /// </summary>
+    /// <summary>Whether a connection is shown to <paramref name="asker"/> as a client. Through a router each client is shown once, and the router's own connections are not shown.</summary>
     internal static bool IsClientTo(ClientSession asker, ClientSession session) =>
         asker.Router is null || session.Router is null or { Role: RouterLinkRole.Home };
 

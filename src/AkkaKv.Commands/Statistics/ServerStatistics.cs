@@ -76,22 +76,22 @@ public sealed class ServerStatistics
     /// </summary>
     public TimeSpan LongestCollectionPause { get; private set; }
 
-    /// <summary>The longest keyspace turn, during which all other clients waited.</summary>
+    /// <summary>The longest event loop cycle on the keyspace thread, during which all other clients waited.</summary>
     public TimeSpan LongestTurn { get; set; }
 
-    /// <summary>The most processor time used in one turn; measured only while <c>latency-monitor-threshold</c> is set.</summary>
+    /// <summary>The most processor time used in one event loop cycle; measured only while <c>latency-monitor-threshold</c> is set.</summary>
     public TimeSpan LongestTurnProcessorTime { get; set; }
 
-    /// <summary>Turns of the keyspace, each for one batch of requests or one piece of other work. INFO shows them as cycles of the event loop.</summary>
+    /// <summary>The number of event loop cycles on the keyspace thread. Each runs one batch of requests or one unit of other work.</summary>
     public long TurnCount { get; set; }
 
-    /// <summary>The total duration of all keyspace turns (event loop cycles).</summary>
+    /// <summary>The total duration of all event loop cycles on the keyspace thread.</summary>
     public TimeSpan TurnTime { get; set; }
 
-    /// <summary>Keyspace turns (event loop cycles) per second over the last seconds.</summary>
+    /// <summary>Event loop cycles per second on the keyspace thread, over the last seconds.</summary>
     public RateMeter Turns { get; } = new();
 
-    /// <summary>Microseconds per second spent in keyspace turns (event loop cycles).</summary>
+    /// <summary>Microseconds per second that the keyspace thread spent in event loop cycles.</summary>
     public RateMeter TurnMicroseconds { get; } = new();
 
     /// <summary>Executed commands per second over the last seconds.</summary>

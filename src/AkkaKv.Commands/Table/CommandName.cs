@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>Packs a command's name into one word, so that looking it up needs no loop over its letters.</summary>
+/// <summary>Packs a command's name into one 64-bit integer, so that looking it up needs no loop over its letters.</summary>
 internal static class CommandName
 {
     /// <summary>Up to this length, two names with equal length and packed word are equal, ignoring case.</summary>
@@ -22,7 +22,7 @@ internal static class CommandName
             _ => 0,
         };
 
-        // Finds the capitals: the first sum sets a byte's top bit from 'A' on, the second after 'Z'.
+        // Finds the upper-case letters: the first addition sets a byte's top bit if it is 'A' or above, the second if it is above 'Z'.
         ulong low = word & (0x7F * EachByte);
         ulong capitals = (low + ((0x80 - 'A') * EachByte)) & ~(low + ((0x7F - 'Z') * EachByte)) & ~word & (0x80 * EachByte);
         return word | (capitals >> 2);

@@ -14,7 +14,7 @@ public enum RoutingTarget
     /// <summary>The command is sent to any one shard, because all would answer alike or the command concerns one server.</summary>
     AnyShard,
 
-    /// <summary>The command is sent to every shard, and not until all can be reached.</summary>
+    /// <summary>The command is sent to every shard, but only once all shards can be reached.</summary>
     AllShards,
 
     /// <summary>The command is sent to every shard that has a master.</summary>
@@ -154,7 +154,7 @@ public enum RouterAction
     Internal,
 }
 
-/// <summary>Returns the zero-based index of a key whose arguments any shard would refuse; -1 if there is none.</summary>
+/// <summary>Returns the zero-based index of a key whose arguments are malformed, so that every shard would refuse them; -1 if there is none.</summary>
 public delegate int MalformedKeyFinder(in Arguments request);
 
 /// <summary>What a router does with a command.</summary>
@@ -168,9 +168,7 @@ public sealed record RoutingRule(RoutingTarget To, ReplyMergeMode Merge = ReplyM
     /// <summary>Whether a command that is sent to several shards changes their state.</summary>
     public bool Changes { get; init; }
 
-    /// <summary>
-    /// Called before a write is split. If it finds a malformed key, only that key's part is sent, so the client gets the error and no shard changes.
-    /// </summary>
+    /// <summary>Called before a multi-key write is split across shards. If it finds a key with malformed arguments, only the sub-request with that key is sent, so the client gets the error and no shard changes.</summary>
     public MalformedKeyFinder? FindMalformedKey { get; init; }
 
     /// <summary>The error text for a refused command.</summary>

@@ -52,7 +52,7 @@ internal sealed class MemoryLimit
     /// and nothing can be evicted.
     /// </summary>
     /// <param name="nowMs">The current time in Unix milliseconds.</param>
-    /// <param name="replyBytes">The memory of replies buffered until the end of the turn, which is not counted elsewhere yet.</param>
+    /// <param name="replyBytes">The memory of replies buffered until the current batch of requests ends, which is not counted elsewhere yet.</param>
     public bool Enforce(long nowMs, long replyBytes = 0)
     {
         ServerSettings settings = _engine.Settings;
@@ -117,7 +117,7 @@ internal sealed class MemoryLimit
         long freed = 0;
         bool isLate = false;
 
-        // Expired keys and the leftovers of slot moves are invisible already, so they go before anything that a client could still read.
+        // Expired keys and keys left over from slot moves are already invisible, so they are removed before any key that a client could still read.
         for (long before = UsedByData; freed < toFree && !isLate && (_engine.Expiry.RemoveSome(nowMs) || _engine.ForeignKeys.RemoveSome(nowMs));)
         {
             _engine.Indexes.Updates.Apply(nowMs);
@@ -132,7 +132,7 @@ internal sealed class MemoryLimit
                 : _victims.Find(nowMs);
             if (victim is null)
             {
-                // The keys of a failed import are leftovers, which the second round removes.
+                // Aborting a slot import makes its keys removable, so eviction runs a second time to remove them.
                 return _engine.Slots.Imports.FailForLackOfMemory() ? Evict(nowMs, replyBytes) : EvictionState.Exhausted;
             }
 

@@ -67,7 +67,7 @@ public static class BitRange
         int lastByte = (int)(last >> 3);
         byte uninteresting = bit ? (byte)0 : (byte)0xFF;
 
-        // Looking for a zero is looking for a one in the inverted byte; bits before the run must not be found.
+        // Searching for a zero bit means searching for a one in the inverted byte. Bits before the range are masked out.
         int head = (value[firstByte] ^ uninteresting) & (0xFF >> (int)(first & 7));
         long found;
         if (head != 0)

@@ -101,7 +101,7 @@ internal static class SlotFlushCommands
         return SlotArguments.ReadRanges(context, 3);
     }
 
-    /// <summary>Keys left behind by a move are hidden and already being removed. Other foreign keys may be the only copy.</summary>
+    /// <summary>Keys left behind by a slot move are hidden and already being removed. Any other key in another shard's slot may be the only copy.</summary>
     private static void AnswerForForeign(CommandContext context, ClusterState cluster, IEnumerable<int> slots)
     {
         ForeignSlotKeys foreign = context.Engine.ForeignKeys;

@@ -138,7 +138,7 @@ internal static class SlotMoveCommands
         context.Reply.Ok();
     }
 
-    /// <summary>A PING of the source that carries <see cref="KeyAttributes"/>.</summary>
+    /// <summary>Handles a PING from the source of a slot move whose argument carries <see cref="KeyAttributes"/>.</summary>
     public static void ApplyKeyAttributes(CommandContext context)
     {
         if (KeyAttributes.TryApply(context.Args[1], context.Database, context.Engine.KeyUseAt(context.NowMs).Adopt))
@@ -194,7 +194,7 @@ internal static class SlotMoveCommands
         job = default;
         var slots = new List<SlotRange>();
 
-        // valkey-cli 9.1 sends the word with its terminating NUL, at which Valkey's comparison stops.
+        // valkey-cli 9.1 sends SLOTSRANGE with a terminating NUL, which Valkey's string comparison ignores.
         if (!context.IsWord(at, "SLOTSRANGE"u8) && !context.IsWord(at, "SLOTSRANGE\0"u8))
         {
             context.Reply.Error(ErrorText.Syntax);

@@ -51,7 +51,7 @@ internal static class ClientCommands
 
         var text = new StringBuilder();
 
-        // For a blocked client, a router shows the line from the shard where it is blocked instead of its usual line.
+        // For a blocked client, a router shows the CLIENT LIST line from the shard where the client is blocked, instead of the line from the shard that usually lists it.
         foreach (ClientSession session in sessions.Where(
             session => RouterSessions.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
         {

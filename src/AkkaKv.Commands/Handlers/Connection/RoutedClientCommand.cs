@@ -49,11 +49,10 @@ internal static class RoutedClientCommand
             return;
         }
 
-        // Mark the session as routed before changing its id, which fails if the client's broken connection still holds the id. The router then continues
-        // without the id, but relies on the other effects.
+        // Mark the session as routed before changing its id. The change fails if the client's broken connection still holds the id; the router then continues without the id, but still needs the session to count as routed.
         context.Session.IsRouted = true;
 
-        // The client's writes on other connections came before this request.
+        // The client may have written on other connections before this request, so WAIT must cover everything up to the current offset.
         context.Session.WriteOffset = context.Engine.Replication.Offset;
         if (!context.Engine.Sessions.TryRename(context.Session, id))
         {
@@ -78,10 +77,7 @@ internal static class RoutedClientCommand
         context.Reply.Bulk(context.Session.RouterChallenge);
     }
 
-    /// <summary>
-    /// TRUST proof id address local-address age-ms. Without an address the connection is shared. The reply is the node's run id, whether the client was
-    /// dismissed, and whether the node is a replica.
-    /// </summary>
+    /// <summary>CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router. Without an address, the connection is shared by many clients. The reply has the node's run id, whether the client was deliberately disconnected, and whether the node is a replica.</summary>
     private static void Trust(CommandContext context)
     {
         (ClientSession session, CommandEngine engine, Arguments args) = (context.Session, context.Engine, context.Args);

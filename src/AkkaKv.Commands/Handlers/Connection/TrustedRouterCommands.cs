@@ -75,7 +75,7 @@ internal static class TrustedRouterCommands
             return;
         }
 
-        // A shard that lost its passwords in a restart accepts any login. That must not grant access to the other shards.
+        // A shard that lost its passwords in a restart accepts any login. Such a login must not grant access to the other shards.
         RouterSessions routers = context.Engine.Routers;
         bool isUnproven = context.IsWord(FirstArgument + 2, "NOPASS"u8) && !routers.HaveUsersChangedWithin(ageMs);
         if (context.Engine.Access.Find(name) is not { } user || routers.WasRemovedWithin(name, ageMs) || (isUnproven && !user.NeedsNoPassword))
@@ -183,9 +183,7 @@ internal static class TrustedRouterCommands
         context.Reply.Ok();
     }
 
-    /// <summary>
-    /// LASTID key: what <c>$</c> means in XREAD now, so that the router can go on waiting at another master. Null if this node does not serve the key.
-    /// </summary>
+    /// <summary>CLIENT ROUTED LASTID key: replies with the id that <c>$</c> currently stands for in XREAD, so that the router can resume the blocked read on another master. Null if this node does not serve the key.</summary>
     private static void ReplyWithLastId(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[FirstArgument];
@@ -199,10 +197,7 @@ internal static class TrustedRouterCommands
         context.Reply.Id(entry.Exists && entry.Type == DataType.Stream ? context.Database.ReadStream(entry).LastId : StreamId.Min);
     }
 
-    /// <summary>
-    /// REPORT [id command]…: these clients were active on other connections. The reply has the settings that the router applies to its clients, and then this
-    /// master's condition.
-    /// </summary>
+    /// <summary>CLIENT ROUTED REPORT [id command]…: reports that these clients were active on other connections. The reply has the settings that the router applies to its clients, followed by flags on this master's ACL rules and on whether it serves reads and writes.</summary>
     private static void Report(CommandContext context)
     {
         CommandEngine engine = context.Engine;

@@ -161,7 +161,7 @@ internal static class CountMinCommands
         return true;
     }
 
-    /// <summary>A lookup that removes an expired key ends the command, so the entries found before it are never used stale.</summary>
+    /// <summary>Looks up the source sketches. A lookup that removes an expired key invalidates earlier entries, but it also ends the command, so they are never used.</summary>
     private static bool TryFindSources(CommandContext context, CountMinView target, int weightsAt, Span<WeightedSketch> sources)
     {
         for (int index = 0; index < sources.Length; index++)

@@ -76,7 +76,7 @@ internal static class CuckooChangeCommands
         }
     }
 
-    /// <summary>Once the filter is denied a layer, all further items are refused too, so that replicas can get a prefix of the request.</summary>
+    /// <summary>Once the filter cannot get a new sub-filter, all further items are refused too, so that the added items are a prefix of the request and can be propagated as such.</summary>
     private static void AddMany(CommandContext context, bool onlyIfAbsent)
     {
         if (!TryReadOptions(context, out long? capacity, out bool mustExist, out int first)

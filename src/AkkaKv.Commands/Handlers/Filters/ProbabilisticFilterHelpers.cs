@@ -73,8 +73,6 @@ internal static class ProbabilisticFilterHelpers
         context.Reply.Bulk(header);
     }
 
-    /// <summary>
-    /// A letter of an option of INSERT in lower case. Redis tells these options apart by single letters, and its replication stream has them as they were sent.
-    /// </summary>
+    /// <summary>One letter of a BF.INSERT or CF.INSERT option, in lower case. Redis recognises these options by single letters, and propagates them as the client spelled them.</summary>
     public static char LetterOf(ReadOnlySpan<byte> option, int index) => index < option.Length ? char.ToLowerInvariant((char)option[index]) : '\0';
 }

@@ -40,7 +40,7 @@ internal static class FieldCounterCommands
         Store(context, key, entry, digits[..length], "hincrby"u8);
         context.Reply.Integer(sum);
 
-        // Redis 8.8 counts from 0 and drops the expiry if it replays HINCRBY from a file after that time.
+        // If Redis 8.8 replays HINCRBY from a file after the field's expiry time, it restarts the counter from 0 and drops the expiry.
         if (expireAtMs != Database.NoExpiry)
         {
             DeterministicPropagation.SetField(context, key, field, digits[..length], expireAtMs);

@@ -131,7 +131,7 @@ internal struct FieldOptions
             return Refuse(context, Unknown(context.Args[i]));
         }
 
-        // Valkey lets a client repeat an option, and propagates the repetition. The last one counts.
+        // Valkey lets a client repeat an option, and propagates the repetition. The last occurrence wins.
         if ((ExpireAtMs != Database.NoExpiry || KeepsExpiry || Persists) && !context.IsReplicated)
         {
             return Refuse(context, $"ERR Only one of EX, PX, EXAT, PXAT or {(forSet ? "KEEPTTL" : "PERSIST")} arguments can be specified");

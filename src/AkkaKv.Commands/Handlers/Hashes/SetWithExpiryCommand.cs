@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Hashes;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 
-/// <summary>HSETEX. Redis 8 and Valkey also propagate HINCRBYFLOAT in this form, and Valkey the HINCRBY of a field that expires.</summary>
+/// <summary>HSETEX. Redis 8 and Valkey also propagate HINCRBYFLOAT as HSETEX, and Valkey does the same for HINCRBY on a field with an expiry.</summary>
 internal static class SetWithExpiryCommand
 {
     /// <summary>HSETEX key [NX | XX] [FNX | FXX] [EX | PX | EXAT | PXAT time | KEEPTTL] FIELDS n field value…: 1 if all were set, 0 if none.</summary>
@@ -30,7 +30,7 @@ internal static class SetWithExpiryCommand
         bool isPast = hasTime && ExpiryChange.IsAlreadyPast(context, options.ExpireAtMs);
         for (int i = options.First; i < options.End; i += 2)
         {
-            // A hash that loses its only expiry changes its layout, so an old expiry stays until the new one replaces it.
+            // Keep the old expiry until the new one replaces it, because removing a hash's only field expiry would change its memory layout.
             hash.Set(context.Args[i], context.Args[i + 1], keepsExpiry: options.KeepsExpiry || hasTime);
             if (hasTime && !isPast)
             {

@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>The steps that the JSON commands share. A step that returns false has written the error. Disposing it resets the thread's workspace.</summary>
 internal readonly ref struct JsonRequest(CommandContext context)
 {
-    /// <summary>The result of a match that is not of the command's type.</summary>
+    /// <summary>The result for a path match whose JSON type the command does not apply to.</summary>
     public const long NoResult = -1;
 
     public CommandContext Context { get; } = context;
@@ -88,7 +88,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
         return TryParsePath(path) && TrySelect(withLocations);
     }
 
-    /// <summary>Charges work for the matches to the budget of the path.</summary>
+    /// <summary>Charges work done on the matches against the JSON path's work budget.</summary>
     public bool TrySpend(long steps) => Workspace.Evaluator.TrySpend(steps) || FailOnBudget();
 
     /// <summary>Opens the JSON document at the first argument, which must exist, to edit the matches of a path.</summary>
@@ -104,7 +104,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
         return true;
     }
 
-    /// <summary>Counts the matches of a kind. With a legacy path it is an error if there is none.</summary>
+    /// <summary>Counts the path matches of the given JSON type. With a legacy path it is an error if there is none.</summary>
     public bool TryCount(JsonKind kind, string error, out int count)
     {
         count = 0;

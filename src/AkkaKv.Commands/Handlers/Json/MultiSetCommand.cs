@@ -118,7 +118,7 @@ internal static class MultiSetCommand
         return true;
     }
 
-    /// <summary>Several triplets may name one key, so each document, old or new, must have room for all that the command puts below any root.</summary>
+    /// <summary>Checks the document size limit. Several triplets may name the same key, so each document, old or new, must have room for the total growth from all of the command's non-root paths.</summary>
     private static bool HasRoom(in JsonRequest request, ReadOnlySpan<JsonValue> values, long growth)
     {
         Database database = request.Context.Database;

@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>JSON.TOGGLE and JSON.STRAPPEND.</summary>
 internal static class ScalarCommands
 {
-    /// <summary>JSON.TOGGLE key path: the new values as 0 and 1, or for a legacy path the last as a word.</summary>
+    /// <summary>JSON.TOGGLE key path: replies with the new values as 0 and 1, or for a legacy path with the last value as "true" or "false".</summary>
     public static void Toggle(CommandContext context)
     {
         using var request = new JsonRequest(context);

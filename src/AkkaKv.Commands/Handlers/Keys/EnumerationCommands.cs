@@ -114,7 +114,7 @@ internal static class EnumerationCommands
         context.Reply.NullBulk();
     }
 
-    /// <summary>An import source also sees expired keys, since it alone can remove them.</summary>
+    /// <summary>The time against which expiry is checked. A client that imports data in import-mode also sees expired keys, since only that client can remove them.</summary>
     private static long ExpiryClockMs(CommandContext context) => context.Session.IsImportSource && context.Settings.ImportMode ? long.MinValue : context.NowMs;
 
     private static bool TryParseScanOptions(CommandContext context, ref KeyCollector collector, out long count)
@@ -156,7 +156,7 @@ internal static class EnumerationCommands
         return true;
     }
 
-    /// <summary>Writes the keys that are wanted while the table is walked, which must not change meanwhile.</summary>
+    /// <summary>Writes the matching keys while the hash table is scanned. The table must not change during the scan.</summary>
     private ref struct KeyCollector
     {
         public ReplyWriter Reply;

@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Handlers.Lists;
 /// <summary>LSET, LINSERT, LREM and LTRIM.</summary>
 internal static class ListEditCommands
 {
-    /// <summary>Redis 8's error for the lowest integer, where the sign gives a direction.</summary>
+    /// <summary>Redis 8's error for the smallest 64-bit integer in an argument whose sign selects a direction.</summary>
     public static ReadOnlySpan<byte> NotNegatable => "ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807"u8;
 
     /// <summary>LSET key index element.</summary>
@@ -92,7 +92,7 @@ internal static class ListEditCommands
             return;
         }
 
-        // Redis 8 refuses the one count that it cannot negate. A replica must still execute it for an older master. Our replicas get 0, which also removes all.
+        // Redis 8 refuses the smallest 64-bit count, which it cannot negate. A replica must still execute it for an older master. Our replicas get the count 0, which also removes all matches.
         if (count == long.MinValue && context.Settings.RepliesAsRedis8 && !context.IsReplicated)
         {
             context.Reply.Error(NotNegatable);

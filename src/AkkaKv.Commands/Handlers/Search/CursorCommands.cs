@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Search;
 /// <summary>FT.CURSOR.</summary>
 internal static class CursorCommands
 {
-    /// <summary>FT.CURSOR READ has no timeout, because an abandoned batch closes the cursor.</summary>
+    /// <summary>FT.CURSOR READ has no timeout, because giving up in the middle of a batch of rows would close the cursor.</summary>
     public static void Read(CommandContext context)
     {
         (IndexCatalog indexes, string index, string user) = (context.Engine.Indexes, IndexName(context), OwnerOf(context));

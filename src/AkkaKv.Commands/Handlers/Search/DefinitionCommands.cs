@@ -99,7 +99,7 @@ internal static class DefinitionCommands
         context.Reply.Ok();
     }
 
-    /// <summary>Builds one slice at once, so that an index over few keys is complete before the reply.</summary>
+    /// <summary>Runs the first time slice of the index build at once, so that an index over few keys is complete before the reply.</summary>
     private static void BuildFirstSlice(CommandContext context, CatalogEntry entry)
     {
         long until = context.Engine.Server.TimestampNanoseconds + FirstSliceNanoseconds;

@@ -33,7 +33,7 @@ internal static class IndexRestore
             throw new SearchException($"Maximum number of indexes or aliases ({IndexCatalog.CountMax}) reached");
         }
 
-        // A shard with slots gets every definition change from clients. The source of a move may lag behind and would undo the latest one.
+        // A shard that owns slots gets every index definition change from clients. The source of a slot move may lag behind, and its definitions would undo the latest change.
         if (context.Session.Import is null || !HasSlots(context))
         {
             Replace(context, present, wanted);

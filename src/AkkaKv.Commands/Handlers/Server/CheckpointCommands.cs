@@ -2,7 +2,7 @@ using AkkaKv.Commands.Host;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>CHECKPOINT, with which a backup finds a consistent point across the replication streams of all shards.</summary>
+/// <summary>CHECKPOINT, with which a backup finds mutually consistent offsets in the replication streams of all shards.</summary>
 internal static class CheckpointCommands
 {
     private const int HoldMaxMs = 1000;
@@ -20,7 +20,7 @@ internal static class CheckpointCommands
         }
         else if (context.Session.Router is not null)
         {
-            // A mark belongs to one connection, but a router's clients share connections.
+            // A checkpoint started with CHECKPOINT MARK belongs to one connection, but a router's clients share connections.
             context.Reply.Error("ERR Send CHECKPOINT MARK to a master, not to a router; CHECKPOINT NODES lists the nodes"u8);
         }
         else

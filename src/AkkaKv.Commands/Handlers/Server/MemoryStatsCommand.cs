@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>MEMORY STATS: the figures of INFO's section on memory under Redis's other names for them, and those of each database.</summary>
+/// <summary>MEMORY STATS: the figures of INFO's memory section under the names that Redis uses for this command, plus figures for each database.</summary>
 internal static class MemoryStatsCommand
 {
     private const int PlainFields = 28;

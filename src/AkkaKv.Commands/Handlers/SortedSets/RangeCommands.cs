@@ -43,7 +43,7 @@ internal static class RangeCommands
 
         context.StoreSortedSet(context.Args[1], result, "zrangestore"u8);
 
-        // A negative offset selects nothing, but Valkey counts it from the end of a large set.
+        // A negative LIMIT offset selects nothing here, but Valkey counts it from the end of a large sorted set.
         if (request.Kind != RangeKind.Rank && request.Offset < 0 && context.Changes > 0)
         {
             context.PropagateInstead("DEL"u8, context.Args[1]);

@@ -8,10 +8,10 @@ internal static class SortPropagation
     // The most elements in one propagated RPUSH, which keeps each command small however large the result is.
     private const int ElementsPerCommand = 512;
 
-    /// <summary>Whether some server refuses this weight. For strtod a subnormal number is out of range.</summary>
+    /// <summary>Whether some Redis or Valkey version would refuse this sort weight. For strtod a subnormal number is out of range.</summary>
     public static bool IsNonPortable(ReadOnlySpan<byte> weight, double score) => !DoubleReader.IsPortable(weight) || double.IsSubnormal(score);
 
-    /// <summary>Whether a wanted element has the weight of its neighbour. Only BY with ALPHA leaves the order of such elements to the server.</summary>
+    /// <summary>Whether an element in the result has the same sort weight as its neighbour. Only with BY and ALPHA may servers order such elements differently.</summary>
     public static bool HasTie(SortRequest request, SortItem[] sorted, (int First, int Count) window)
     {
         if (request.IsUnsorted || !request.IsAlphabetic || request.WeightPattern == 0)

@@ -15,7 +15,7 @@ internal sealed class BlockedClaimReaders(CommandEngine engine)
     /// <summary>Registers a session that has begun to wait in XREADGROUP CLAIM. It is dropped at the first check after its wait has ended.</summary>
     public void Add(ClientSession session, in ReadRequest request, BlockingCommandHandler wait) => _waits.Add((session, request, wait));
 
-    /// <summary>Marks the keys as ready in which a waiting session can claim something.</summary>
+    /// <summary>Marks a stream key as ready if a session blocked on it can claim an idle pending entry.</summary>
     public void SignalIdle(long nowMs)
     {
         _waits.RemoveAll(static waiting => (waiting.Session.Blocked as BlockedOnKeys)?.Wait != waiting.Wait);

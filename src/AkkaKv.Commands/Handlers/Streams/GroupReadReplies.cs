@@ -9,7 +9,7 @@ internal static class GroupReadReplies
     /// <summary>The delivery count, incremented if the entry is delivered. It saturates at the maximum, which XNACK FATAL sets.</summary>
     public static long Counted(long deliveries, bool isDelivered = true) => isDelivered && deliveries < long.MaxValue ? deliveries + 1 : deliveries;
 
-    /// <summary>Whether CLAIM finds an entry that was last delivered at a time or before.</summary>
+    /// <summary>Whether the group has a pending entry, last delivered at or before the given time, that XREADGROUP CLAIM can take.</summary>
     public static bool HasIdle(in StreamEditor stream, StreamGroup group, long deliveredByMs)
     {
         for (IdlePendingEntries idle = stream.Groups.DeliveredBy(group, deliveredByMs); idle.MoveNext();)
@@ -23,7 +23,7 @@ internal static class GroupReadReplies
         return false;
     }
 
-    /// <summary>With CLAIM the idle entries, then those that the group has not seen; from now on they are pending at the consumer.</summary>
+    /// <summary>Delivers the idle pending entries (with CLAIM), then the entries that the group has not seen. All of them become pending for the consumer.</summary>
     public static void ReplyNew(
         CommandContext context, in ReadRequest request, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, long count)
     {

@@ -48,14 +48,14 @@ internal static class IdempotencyCommands
             return;
         }
 
-        // The ids of an imported stream may have outlived their entries.
+        // The idempotent ids of an imported stream may refer to entries that have been deleted.
         if (!context.IsReplicated && !stream.View.Contains(entryId))
         {
             context.Reply.Error("ERR No such message in stream"u8);
             return;
         }
 
-        // An id may expire on the master, and be used again, before it expires here.
+        // An idempotent id may expire on the master, and be used again, before it expires on this replica.
         IdempotentId known = stream.View.FindIdempotentId(producer, name);
         if (known.Exists && known.EntryId != entryId && !context.IsReplicated)
         {

@@ -62,10 +62,7 @@ internal static class StreamPropagation
         context.PropagateId(id);
     }
 
-    /// <summary>
-    /// XSETID has set the last id below <paramref name="deletedBefore"/>, the highest deleted one, which Redis 8 and Valkey refuse. If the command lowers that
-    /// id too, they take it in two steps. Otherwise only RESTORE gives them this state.
-    /// </summary>
+    /// <summary>Propagates an XSETID that set the last id below the highest deleted id, <paramref name="deletedBefore"/>. Redis 8 and Valkey refuse that. If the command also lowers the highest deleted id, they accept it in two steps; otherwise only RESTORE can give them this state.</summary>
     public static void PropagateIdBelowDeleted(this CommandContext context, in StreamEditor stream, StreamId deletedBefore)
     {
         Entry entry = stream.Entry;

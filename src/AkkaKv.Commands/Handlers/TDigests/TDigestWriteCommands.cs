@@ -85,7 +85,7 @@ internal static class TDigestWriteCommands
             return;
         }
 
-        // A lookup that removes an expired key ends the command, so the entries found before it are never used stale.
+        // A lookup that removes an expired key invalidates earlier entries, but it also ends the command, so they are never used.
         using var room = new PooledBuffer<Entry>(1 + (int)count);
         room.Span[0] = target;
         (int highest, long bytes) = (0, 0);

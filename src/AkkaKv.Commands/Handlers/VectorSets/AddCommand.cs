@@ -13,7 +13,7 @@ internal static class AddCommand
 {
     private const int EfDefault = 200;
 
-    /// <summary>The lowest level has twice M links, each with an id and a distance.</summary>
+    /// <summary>The lowest level of the HNSW graph has 2 * M links per element, each with an id and a distance.</summary>
     private const int BytesPerM = 2 * (sizeof(int) + sizeof(float));
 
     public static void Run(CommandContext context)

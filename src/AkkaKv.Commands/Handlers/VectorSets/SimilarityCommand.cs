@@ -117,7 +117,7 @@ internal static class SimilarityCommand
             return false;
         }
 
-        // As in Redis, a vector of the stored size counts as projected already.
+        // As in Redis, a query vector that already has the set's stored dimensions is not projected again.
         if (query.Length != shape.Dimensions)
         {
             if (!(shape.ProjectedFrom == 0 ? context.RefuseDimensions(query.Length, shape) : context.RequireProjectable(query.Length, shape)))
