@@ -56,12 +56,12 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
         _unplannedReports = 0;
         var known = KnownLoads(view, now);
 
-        // A shard that the map has never named is new.
+        // A shard that has never been in the slot map is new.
         _withoutShare.UnionWith(known.Select(one => one.ShardName).Where(name => map.IndexOf(name) < 0));
         _withoutShare.RemoveWhere(name => RebalancePlanner.HasItsShare(map, name, known.Count));
         if (FindShare(map, view, known, now) is not { } share)
         {
-            // A new shard with few slots also has its share if those slots carry enough load.
+            // A new shard with few slots needs no more if those slots already carry enough load.
             if (map.Moves.Count == 0 && KnowsAll(view, known))
             {
                 _withoutShare.ExceptWith(known.Select(one => one.ShardName).Where(name => map.RangesOf(name).Count > 0 && !Except.Contains(name)));

@@ -26,7 +26,7 @@ public sealed class SlotServingRights(string shardName, long leaseMaxMs)
             return;
         }
 
-        // Slots of the first version had no previous owner. A restarted node does not know which slots it had, so it waits for all later ones.
+        // Slots assigned in map version 1 had no previous owner. A restarted node does not know which slots it had, so it delays serving all slots that were assigned later.
         if (map.Version > 1)
         {
             _known.Enqueue((Math.Max(1, Map?.Version ?? 0), now + leaseMaxMs));

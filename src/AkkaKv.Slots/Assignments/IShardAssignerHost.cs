@@ -9,9 +9,7 @@ public interface IShardAssignerHost
     /// <summary>Sends a data node its shard assignment.</summary>
     /// <param name="node">The data node that gets the assignment.</param>
     /// <param name="shardName">The node's new shard; empty to release it.</param>
-    /// <param name="nodes">
-    /// The shard's nodes, its master first. With an empty name: none, or the nodes that stay when a replica leaves a shard without a quorum.
-    /// </param>
+    /// <param name="nodes">The shard's nodes, its master first. When a node is released, the list is empty, unless it is a replica that leaves a shard without a quorum: then it lists the remaining nodes.</param>
     void Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes);
 
     /// <summary>Sends a master the new member list of its quorum.</summary>
@@ -26,7 +24,7 @@ public interface IShardAssignerHost
     /// <summary>Whether this sentinel has recorded a shard's master as removed.</summary>
     bool IsRemoved(string shardName);
 
-    /// <summary>Stops watching the master of a shard that has ended.</summary>
+    /// <summary>Stops watching the master of a shard that no longer exists.</summary>
     void End(string shardName);
 
     /// <summary>Forgets a node that has disappeared; nothing more is sent to it.</summary>

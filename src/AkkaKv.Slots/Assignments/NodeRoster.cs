@@ -113,7 +113,7 @@ internal sealed class NodeRoster(int nodesPerShard)
         return silent;
     }
 
-    /// <summary>Forgets the members of a shard that has ended.</summary>
+    /// <summary>Forgets the quorum members of a shard that no longer exists.</summary>
     public void ForgetShard(string shardName) => _counting.Remove(shardName);
 
     /// <summary>The nodes that announce the given shard; for the empty name, the spares.</summary>

@@ -43,8 +43,7 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, Shard
             return LeaveVerdict.GoAndRelease;
         }
 
-        // Wait for the other nodes of the shard to ask: if they leave too, the shard needs every node until its slots have moved. The node may have waited long
-        // before this sentinel first heard from it.
+        // Wait to see whether the shard's other nodes also ask to stop: if so, the shard needs every node until its slots have moved. Both waits are checked, because the node may have been asking long before this sentinel first heard it.
         if (waitedMs < times.StaggerMs + ShardAssignmentTimeouts.GatherMs || now - since < ShardAssignmentTimeouts.GatherMs)
         {
             return LeaveVerdict.Stay;

@@ -105,7 +105,7 @@ public sealed class ShardAssigner
         var hasShrunk = members.Count < _roster.QuorumMembers.GetValueOrDefault(shard.Name, []).Count;
         _roster.HearMembers(shard.Name, members);
 
-        // A replica that was just lent to another shard must not be added back to the quorum.
+        // A replica that a zone repair has just given to another shard must not be added back to this quorum.
         if (hasShrunk)
         {
             _repair.Tick(view, now);

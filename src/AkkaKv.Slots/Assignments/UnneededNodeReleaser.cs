@@ -1,21 +1,21 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Ends shards that have no slots and will get none, and releases nodes that no shard needs, so that they can be reassigned.</summary>
+/// <summary>Dissolves shards that have no slots and will get none, and releases nodes that no shard needs, so that they can be reassigned.</summary>
 internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
-    /// <summary>A shard without slots for this long is ended, and its nodes are released.</summary>
+    /// <summary>A shard that has had no slots for this long is dissolved, and its nodes are released.</summary>
     private const long EmptyMaxMs = 15_000;
 
     private readonly Dictionary<ShardNode, long> _surplusSince = [];
     private readonly Dictionary<string, long> _emptySince = new(StringComparer.Ordinal);
 
-    /// <summary>Whether a shard will end unless it gets slots.</summary>
+    /// <summary>Whether a shard will be dissolved unless it gets slots.</summary>
     public bool IsEnding(string shardName) => _emptySince.ContainsKey(shardName);
 
     /// <summary>Forgets a node that has disappeared.</summary>
     public void Forget(ShardNode node) => _surplusSince.Remove(node);
 
-    /// <summary>Ends the empty shards and releases the surplus nodes that are due.</summary>
+    /// <summary>Dissolves the empty shards and releases the surplus nodes whose waiting time has passed.</summary>
     public void Tick(ClusterView view, long now)
     {
         foreach (var shard in view.Shards)

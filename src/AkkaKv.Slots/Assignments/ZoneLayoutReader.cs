@@ -55,7 +55,7 @@ internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeout
             ? shard.Replicas.Any(node => node.IsDown ? now - _downSince[node] < times.ReplaceAfterMs : !roster.Nodes.ContainsKey(node))
             : counting.Except(shard.Nodes.Intersect(members).Select(node => node.ToString())).Any();
 
-        // A member of a shard that has lent a replica waits for the repair before it stops.
+        // While a shard is one replica short because of a zone repair, a stopping member waits for the repair to finish.
         var leavingMax = members.Count < roster.NodesPerShard ? 1 : 0;
         return isAnyAway || members.Count(node => roster.IsLeaving(node, now)) > leavingMax || !members.TrueForAll(CanTakePart) ? null : members;
     }

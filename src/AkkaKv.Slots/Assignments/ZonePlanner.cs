@@ -9,7 +9,7 @@ namespace AkkaKv.Slots;
 /// <param name="nodesPerShard">The number of nodes per shard.</param>
 public sealed class ZonePlanner(int nodesPerShard)
 {
-    /// <summary>A shard that lends a replica must keep two copies of every write.</summary>
+    /// <summary>The fewest members that a shard keeps when it lends a replica to another shard, so that every write still has two copies.</summary>
     public const int LenderMembersMin = 2;
 
     private const int StepsMax = 3;
@@ -35,10 +35,7 @@ public sealed class ZonePlanner(int nodesPerShard)
         return layout.Free.Count > 0 ? Replace(layout)?.First : Lend(layout);
     }
 
-    /// <summary>
-    /// Finds a shard that is one member short and may have lent a replica. Without a quorum, only a shard that is entirely in one zone lends; any other is
-    /// short for a different reason.
-    /// </summary>
+    /// <summary>Finds a shard that is one member short and may have lent a replica to another shard. Without a quorum, only a shard that is entirely in one zone lends replicas, so no other shard is considered.</summary>
     public ShardWithZones? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
         shard.Members.Count == nodesPerShard - 1 && shard.Members.Count >= LenderMembersMin && (shard.HasQuorum || Cost(shard, shard.Members[0]) > 0));
 

@@ -1,11 +1,7 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Carries out the steps of the <see cref="ZonePlanner"/>, one at a time in the whole cluster.</summary>
-/// <remarks>
-/// Each order of a zone repair follows from the current layout, so any sentinel can continue the repair. While a member is down there is no step, and the
-/// normal rules refill the shards. Write safety does not depend on this class: a master changes its quorum safely whatever it is ordered, and a quorum member
-/// refuses to leave.
-/// </remarks>
+/// <remarks>Each instruction of a zone repair is derived from the current layout, so any sentinel can continue the repair. While a member is down, no step is taken and the normal rules refill the shards. Write safety does not depend on this class: a master changes its quorum safely whatever instructions it gets, and a quorum member refuses to leave.</remarks>
 internal sealed class ZoneRepair(NodeRoster roster, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     /// <summary>How long all shards must have been healthy before a zone repair step begins.</summary>
@@ -17,10 +13,7 @@ internal sealed class ZoneRepair(NodeRoster roster, ShardAssignmentTimeouts time
     /// <summary>A zone repair step that takes longer than this is suspended for the same time, so that its node can be assigned where it is needed.</summary>
     private const long StepMaxMs = 30 * 60_000;
 
-    /// <summary>
-    /// The wait before a zone repair order doubles with each repetition, up to this many times, because a sentinel with a different view may be undoing the
-    /// order.
-    /// </summary>
+    /// <summary>The delay before a zone repair instruction is resent doubles each time, up to this many times, because a sentinel with a different view may be undoing it.</summary>
     private const int DoublingsMax = 10;
 
     private readonly ZoneLayoutReader _survey = new(roster, times, effects);
@@ -60,7 +53,7 @@ internal sealed class ZoneRepair(NodeRoster roster, ShardAssignmentTimeouts time
         : $"to spread the shards over the zones, "
             + $"{step}{(_active is not null ? "" : IsOn ? "; this has taken too long, and is tried again later" : " when the balance is resumed")}";
 
-    /// <summary>Finds the current zone repair step, and issues its next order if that is due.</summary>
+    /// <summary>Finds the current zone repair step, and sends its next instruction to the nodes if that is due.</summary>
     public void Tick(ClusterView view, long now)
     {
         var layout = _survey.Read(view, now);

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>A node that waits for redis-cli --cluster create, and the commands by which that puts a cluster together.</summary>
+/// <summary>Tests the commands with which redis-cli --cluster create forms a cluster from new nodes.</summary>
 public sealed class ClusterBootstrapCommandTests : IDisposable
 {
     private static readonly ShardNode Self = new("10.0.0.1", 7001);

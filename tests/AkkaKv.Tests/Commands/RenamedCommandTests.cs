@@ -12,7 +12,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Commands with other names (<c>rename-command</c>), compared with redis-server 7.0.15 where it is there.</summary>
+/// <summary>Tests renamed commands (<c>rename-command</c>), and compares with redis-server 7.0.15 if it is installed.</summary>
 [Collection(AllocationCollection.Name)]
 public sealed class RenamedCommandTests : IDisposable
 {
@@ -52,7 +52,7 @@ public sealed class RenamedCommandTests : IDisposable
         string[] expected = [.. Dialogue.Select(line => $"{line}: {redis.Do(line.Split(' '))}")];
         string[] found = [.. Dialogue.Select(line => $"{line}: {_node.Line(line)}")];
 
-        // There are newer commands here, which Redis 7.0 does not count.
+        // The command count differs, because this server has commands that Redis 7.0 lacks.
         Assert.Equal(Comparable(expected), Comparable(found));
 
         static IEnumerable<string> Comparable(string[] replies) => replies.Where(reply => !reply.StartsWith("command count", StringComparison.Ordinal));

@@ -7,7 +7,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Expiry and the gates on a master and on a replica; REPLICAOF and WAIT.</summary>
+/// <summary>Tests expiry and the refusal of commands on a master and on a replica, and REPLICAOF and WAIT.</summary>
 public sealed class ReplicaCommandTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -3,9 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>
-/// The first line of scripts and libraries, what follows from it, and when functions may be registered. Every reply is redis-server 7.0.15's.
-/// </summary>
+/// <summary>Tests the shebang line of scripts and libraries, its effects, and when functions may be registered. The expected replies are from redis-server 7.0.15.</summary>
 public sealed class ScriptHeaderTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>MONITOR and the slow log show requests without their credentials, and with everything else.</summary>
+/// <summary>MONITOR and the slow log hide the credentials in a request, but show all its other arguments.</summary>
 public sealed class SecretArgumentTests : IDisposable
 {
     private const string Hidden = "(redacted)";

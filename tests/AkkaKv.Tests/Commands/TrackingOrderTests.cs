@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>A client that keeps keys in a cache reads the reply to its command before it reads that the command has changed one of them.</summary>
+/// <summary>With client-side caching, a command's reply arrives before the invalidation message that the command causes.</summary>
 public sealed class TrackingOrderTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -5,7 +5,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Fencing;
 
-/// <summary>When a sentinel votes before the end of its promise to a master with a quorum.</summary>
+/// <summary>Tests when a sentinel may vote for a failover before the lease that it granted to a master with a quorum has expired.</summary>
 public sealed class ProcessExitDetectorTests : IProcessLivenessBeacons
 {
     private static readonly LeaseRequest Request = new("mymaster", "aaaa", 1, 77, MonitorProbe.Master, IsDirect: true) { Epoch = 1, Beacon = "first" };

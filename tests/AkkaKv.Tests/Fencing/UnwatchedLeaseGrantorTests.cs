@@ -3,7 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Fencing;
 
-/// <summary>A master that SENTINEL REMOVE took away goes on writing.</summary>
+/// <summary>A master keeps accepting writes after SENTINEL REMOVE has ended its monitoring.</summary>
 public class UnwatchedLeaseGrantorTests
 {
     private readonly UnwatchedLeaseGrantor _leases = new("s1", DeclaredVoters.Of("s1", "s2", "s3"));

@@ -5,7 +5,7 @@ using AkkaKv.Routing;
 
 namespace AkkaKv.Tests.Health;
 
-/// <summary>Which facts lead to which health and problems.</summary>
+/// <summary>Tests which health status and problems are diagnosed from a cluster's reported state.</summary>
 public sealed class DiagnosisTests
 {
     private static readonly RouterReport Router = new("shard1", new HostPort("n0", 6379), 1, 0, 10, 0, 0);

@@ -149,7 +149,7 @@ public sealed class KeyTableTests : IDisposable
                 perTag[Bucket.TagOf(hash)]++;
             }
 
-            // Of an even hash the sum is distributed as chi-square with (cells - 1) degrees of freedom; six standard deviations are allowed.
+            // For a uniform hash the sum follows a chi-square distribution with (cells - 1) degrees of freedom; six standard deviations are allowed.
             AssertEven(perBucket, keys);
             perTag[1] -= keys / 256;
             AssertEven(perTag[1..], keys * 255L / 256);

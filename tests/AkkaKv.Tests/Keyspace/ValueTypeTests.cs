@@ -112,7 +112,7 @@ public sealed class ValueTypeTests : IDisposable
         // The table of keys may gain or lose a bucket meanwhile.
         const int Bucket = 64;
 
-        // A page's header counts for no value if a key's block has begun the page, and other blocks may keep it when the key moves on.
+        // Allow for a page header: it is charged to no value if a key's block started the page, and other blocks may keep the page after the key has moved.
         const int PageHeaders = 2 * SlabPage.HeaderSize;
         Run("SET other 1");
         var before = Database.UsedMemory;
@@ -219,7 +219,7 @@ public sealed class ValueTypeTests : IDisposable
 
         Assert.Equal(type, Value.Type);
 
-        // Otherwise the operations on parts would go untested.
+        // The value must be large enough to be split into parts, or the operations on parts would go untested.
         if (size == Large && ValueTypes.HasParts(type))
         {
             Assert.True(Value.Block.IsStructured && ValueTypes.PartsOf(type).IsWorthWalking(Value.Block));

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Moves;
 
-/// <summary>Nothing uses a slot while it is decided which shard has it. The key hello is in the moving slot 866; bar stays.</summary>
+/// <summary>No request uses a slot while its ownership is being decided. The key hello is in the moving slot 866; bar does not move.</summary>
 public sealed class HeldSlotTests : IDisposable
 {
     private static readonly SlotMove Move = new("m1", "a", "b", [new SlotRange(800, 900)]);

@@ -6,7 +6,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Moves;
 
-/// <summary>What the source of a move makes of its target's replies.</summary>
+/// <summary>Tests how the source of a slot move interprets its target's replies.</summary>
 public sealed class MoveTargetTests
 {
     private const long MiB = 1024 * 1024;

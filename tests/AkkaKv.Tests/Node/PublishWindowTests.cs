@@ -41,7 +41,7 @@ public sealed class PublishWindowTests
             ActorRefs.Nobody), "node");
         await sender.FishForMessageAsync<NodeAnnouncement>(_ => true, Deadline);
 
-        // The announcement can arrive before the membership's news, and until then nothing is relayed.
+        // The announcement can arrive before the cluster membership event, and until then no message is relayed.
         await receiver.AwaitAssertAsync(
             async () =>
             {

@@ -10,7 +10,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>A real link to a master and the keyspace's side of it. The test is the master, and decides when each of the two actors runs.</summary>
+/// <summary>Tests a real replication link together with the keyspace actor's side of it. The test acts as the master, and decides when each of the two actors runs.</summary>
 public sealed class UpstreamClientTests : IDisposable
 {
     /// <summary>An RDB file without keys and without a checksum.</summary>
@@ -43,7 +43,7 @@ public sealed class UpstreamClientTests : IDisposable
         _replication.SetFsynced(fsynced);
         ReceiveSnapshot();
 
-        // The link is faster than the end of the turn that adopts the snapshot.
+        // The link continues before the keyspace has finished the message in which it adopts the snapshot.
         RunKeyspace();
         RunLink();
 

@@ -3,7 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>When a node with damaged files knows that its shard has everything without it.</summary>
+/// <summary>Tests when a node with damaged files may conclude that the rest of its shard has all the data.</summary>
 public sealed class ShardCompletenessCheckTests
 {
     private static readonly string[] Members = ["a:1", "b:1", "c:1"];

@@ -32,9 +32,7 @@ public sealed unsafe class OutOfBufferArgumentTests : IDisposable
 
     private static string Text(Random random) => new((char)random.Next('a', 'z' + 1), random.Next(4) == 0 ? random.Next(200) : random.Next(5));
 
-    /// <summary>
-    /// Plays a connection: bytes come in pieces; a part of the arguments that have not arrived whole is received elsewhere, with the line end behind it.
-    /// </summary>
+    /// <summary>Simulates a connection whose bytes arrive in pieces. Some incomplete arguments are received outside the buffer, with their line ends.</summary>
     private List<string> Receive(byte[] input, Random random)
     {
         List<string> requests = [];

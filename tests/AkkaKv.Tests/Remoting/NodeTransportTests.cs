@@ -11,7 +11,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Remoting;
 
-/// <summary>Actor systems that talk over the nodes' transport, and strangers at its port.</summary>
+/// <summary>Tests actor systems that communicate over the node transport, and untrusted connections to its port.</summary>
 public sealed class NodeTransportTests : IDisposable
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);

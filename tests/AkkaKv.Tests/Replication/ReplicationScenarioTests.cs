@@ -297,7 +297,7 @@ public sealed class ReplicationScenarioTests
         Same(master, _b);
     }
 
-    /// <summary>How many bytes a replica receives until the stream begins, with one write before it and pieces of any size.</summary>
+    /// <summary>The number of bytes that a replica receives before the command stream begins, after one earlier write and with reads of any size.</summary>
     private static long BytesUntilStreaming()
     {
         var (master, replica) = (new TestNode("m"), new TestNode("r"));

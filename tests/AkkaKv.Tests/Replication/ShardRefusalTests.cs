@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication;
 
-/// <summary>Which masters give a replica of a shard their data.</summary>
+/// <summary>Tests which masters allow a shard's replica to synchronise from them.</summary>
 public sealed class ShardRefusalTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication;
 
-/// <summary>A data node made of the replication cores alone. Its data is the list of commands it executed or applied.</summary>
+/// <summary>A test data node that consists only of the replication state machines. Its data is the list of commands that it executed or applied.</summary>
 internal sealed class TestNode
 {
     private readonly List<TestDownlink> _downlinks = [];

@@ -2,7 +2,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>COMMANDLOG, HOTKEYS, the filters of CLIENT and their neighbours, over three shards.</summary>
+/// <summary>Tests COMMANDLOG, HOTKEYS, CLIENT's filters and related commands through a router with three shards.</summary>
 public sealed class InspectionThroughRouterTests() : RouterTest(shards: 3)
 {
     [Fact]

@@ -2,7 +2,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>A client that waits goes on waiting at the next master. It never reads an error, which workers take for the end of their work.</summary>
+/// <summary>After a failover, a blocked client stays blocked at the new master. It never gets an error, which would make job workers exit.</summary>
 public sealed class WaitingClientTests() : RouterTest(shards: 3)
 {
     [Theory]

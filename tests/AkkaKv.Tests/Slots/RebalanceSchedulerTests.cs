@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>A sentinel that asks for shares and masters that choose slots, for an hour, under loads that are not spread evenly over the slots.</summary>
+/// <summary>Simulates an hour of rebalancing under loads that are uneven across slots: a sentinel asks masters to shed load, and they choose the slots.</summary>
 public sealed class RebalanceSchedulerTests
 {
     private const long Megabyte = 1L << 20;

@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>Which spare nodes a sentinel gives to a shard that has lost nodes, and which nodes then count in its quorum.</summary>
+/// <summary>Tests which spare nodes a sentinel assigns to a shard that has lost nodes, and which nodes are then its quorum members.</summary>
 public sealed class ShardAssignerReplacementTests : IShardAssignerHost
 {
     private const string Name = "shard1";

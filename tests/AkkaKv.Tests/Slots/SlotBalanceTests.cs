@@ -65,7 +65,7 @@ public sealed class SlotBalanceTests
         Assert.Null(RebalancePlanner.Plan(map, [new("a", 0, 0), new("b", 0, 0), new("c", 0, 0)], NoNewcomers));
     }
 
-    /// <summary>Whatever the sizes are, the load becomes even by few moves, and then nothing moves any more.</summary>
+    /// <summary>For any sizes, a few moves even out the load, and then no more slots move.</summary>
     [Theory]
     [InlineData(3, 1)]
     [InlineData(8, 4)]

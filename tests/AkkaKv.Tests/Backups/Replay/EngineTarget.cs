@@ -8,9 +8,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-/// <summary>
-/// A target that executes each command at once on an engine in import-mode. It always reports itself full, so it sees every position at which a batch may end.
-/// </summary>
+/// <summary>A restore target that executes each command at once on an engine in import-mode. It always reports its batch as full, so it sees every position at which a batch may end.</summary>
 internal sealed class EngineTarget : ITarget
 {
     public const string EndOfBatch = "|";
@@ -31,7 +29,7 @@ internal sealed class EngineTarget : ITarget
 
     public long LargestCommandBytes { get; private set; }
 
-    /// <summary>The lost slots that the next commit reports.</summary>
+    /// <summary>The slots whose data the next commit reports as lost.</summary>
     public SlotSet Lost { get; set; } = SlotSet.None;
 
     public bool IsFull => true;

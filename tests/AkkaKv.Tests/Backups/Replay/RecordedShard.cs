@@ -7,7 +7,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-/// <summary>An engine whose snapshots and stream go into an archive.</summary>
+/// <summary>A command engine whose snapshots and replication stream are recorded in a backup archive.</summary>
 internal sealed class RecordedShard(MemoryArchive archive)
 {
     private readonly List<byte> _stream = [];
@@ -44,7 +44,7 @@ internal sealed class RecordedShard(MemoryArchive archive)
         return reply;
     }
 
-    /// <summary>Adds commands to the stream without executing them.</summary>
+    /// <summary>Appends commands to the recorded replication stream without executing them.</summary>
     public void Append(params string[] lines)
     {
         var output = new ArrayBufferWriter<byte>();

@@ -11,7 +11,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-/// <summary>Two source shards, each with an empty base, and a target.</summary>
+/// <summary>Base class of backup replay tests: two source shards, each with an empty initial snapshot, and a restore target.</summary>
 public abstract class ReplayTest : IDisposable
 {
     private RestorePoint? _held;

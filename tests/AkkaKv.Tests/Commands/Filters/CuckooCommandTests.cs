@@ -3,7 +3,7 @@ using static AkkaKv.Tests.Commands.Filters.FilterTestHelpers;
 
 namespace AkkaKv.Tests.Commands.Filters;
 
-/// <summary>The bytes and figures that are said to be Redis's are those in RedisBloom's documentation and tests.</summary>
+/// <summary>Tests the cuckoo filter commands. Expected values attributed to Redis come from RedisBloom's documentation and tests.</summary>
 public sealed class CuckooCommandTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -6,10 +6,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Filters;
 
-/// <summary>What the tests of Bloom and cuckoo filters do with a node. A family is BF or CF.</summary>
+/// <summary>Helpers for the tests of Bloom and cuckoo filters. A "family" is the command prefix: BF or CF.</summary>
 internal static class FilterTestHelpers
 {
-    /// <summary>The numbers from <paramref name="first"/> on as items.</summary>
+    /// <summary>Consecutive numbers from <paramref name="first"/>, for use as filter items.</summary>
     public static string[] Numbers(int first, int count) => [.. Enumerable.Range(first, count).Select(number => $"{number}")];
 
     /// <summary>Bytes given in hexadecimal, as the text of an argument.</summary>
@@ -17,7 +17,7 @@ internal static class FilterTestHelpers
 
     public static string AsArgument(this RespValue value) => Encoding.Latin1.GetString(value.Bytes);
 
-    /// <summary>Sends a line and then items, and returns the sum of the replies.</summary>
+    /// <summary>Sends a command with the items appended as arguments, and returns the sum of the replies.</summary>
     public static long Sum(this TestNode node, string line, string[] items) => node.Do([.. line.Split(' '), .. items]).Items.Sum(reply => reply.Integer);
 
     public static string DigestOf(this TestNode node, string key) => DataDigest.OfValue(node.Store[0].Find(Encoding.ASCII.GetBytes(key)));

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Commands.Harness;
 
-/// <summary>A replication side whose state the test sets, and which records what reaches it.</summary>
+/// <summary>A fake of the engine's replication interface. The test sets its state, and it records the engine's calls.</summary>
 internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 {
     private readonly OutputBuffer _stream = new();
@@ -22,7 +22,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
     /// <summary>The offsets that the replicas have acknowledged.</summary>
     public List<long> Acknowledged { get; } = [];
 
-    /// <summary>The offsets that the replicas' disks have.</summary>
+    /// <summary>The offsets that the replicas have written to disk.</summary>
     public List<long> Fsynced { get; } = [];
 
     public int GoodReplicas { get; set; }
@@ -43,7 +43,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public ReplicationFacts Facts { get; set; } = new() { ReplicationId = new string('b', 40) };
 
-    /// <summary>What was propagated and not taken yet, as it goes over the wire.</summary>
+    /// <summary>The propagated commands that the test has not read yet, in RESP.</summary>
     public byte[] PropagatedBytes => _stream.ToArray();
 
     /// <summary>The bytes that were propagated since the last call.</summary>

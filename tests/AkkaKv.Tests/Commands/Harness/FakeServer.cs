@@ -5,7 +5,7 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Tests.Commands.Harness;
 
-/// <summary>A process around the engine whose clocks and answers the test decides.</summary>
+/// <summary>A fake host process for the command engine. The test controls its clocks and answers.</summary>
 internal sealed class FakeServer : IServerControl
 {
     private long _timestamp;
@@ -22,7 +22,7 @@ internal sealed class FakeServer : IServerControl
     /// <summary>How much time passes at each reading of the clock.</summary>
     public long NanosecondsPerLook { get; set; }
 
-    /// <summary>How often the engine asked for another turn of background work.</summary>
+    /// <summary>How often the engine asked for its background work to be scheduled again.</summary>
     public int TurnsRequested { get; private set; }
 
     public long UnixTimeMicroseconds { get; set; } = 1_700_000_000_123_456;

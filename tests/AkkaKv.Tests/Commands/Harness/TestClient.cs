@@ -65,7 +65,7 @@ internal sealed class TestClient : ISessionHost
     /// <summary>Sends a line split at its blanks and shows the reply; for requests whose arguments have no blanks.</summary>
     public string Line(string line) => Ask(line.Split(' '));
 
-    /// <summary>Sends one request and returns everything that the connection received by it.</summary>
+    /// <summary>Sends one request and returns all replies and messages that the connection received as a result.</summary>
     public RespValue[] DoMany(params string[] arguments)
     {
         Arguments request = Parse(arguments);

@@ -172,7 +172,7 @@ public sealed class ForeignKeyRemovalTests
         Assert.Equal(1, node.Store[0].Count);
     }
 
-    /// <summary>A master that started with the key hello in its file, and then heard these maps.</summary>
+    /// <summary>Creates a master that loaded the key hello from its file and then received these slot maps.</summary>
     private static TestNode Loaded(string shard, params SlotMap[] maps)
     {
         TestNode node = NodeOf(shard);

@@ -7,7 +7,7 @@ using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
-/// <summary>After a move, a client observes the same about a key as before.</summary>
+/// <summary>A key looks the same to clients after its slot has moved.</summary>
 public sealed class MovedKeyTests : IDisposable
 {
     private static readonly string Long = new('x', 100);

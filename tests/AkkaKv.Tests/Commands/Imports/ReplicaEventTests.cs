@@ -3,7 +3,7 @@ using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
-/// <summary>A replica publishes no events for the writes of a move, whether its slot map is ahead of its master's stream or behind it.</summary>
+/// <summary>A replica publishes no keyspace events for the writes of a slot move, whether its slot map is ahead of its master's replication stream or behind it.</summary>
 public sealed class ReplicaEventTests
 {
     [Fact]

@@ -6,7 +6,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
-/// <summary>The maps of a move of the slot of {hello} from shard a to shard b, and steps that tests of it share. {bar} stays with a, {foo} with b.</summary>
+/// <summary>Slot maps and shared steps for tests that move the slot of {hello} from shard a to shard b. {bar} stays with a, {foo} with b.</summary>
 internal static class SlotMoveFixture
 {
     public static readonly SlotMove Move = new("m1", "a", "b", [new SlotRange(800, 900)]);
@@ -74,7 +74,7 @@ internal static class SlotMoveFixture
         return listener;
     }
 
-    /// <summary>Executes what a move has written; no command may fail.</summary>
+    /// <summary>Executes the commands that a slot move has produced; none may fail.</summary>
     public static void Send(this TestNode node, TestClient connection, OutputBuffer commands)
     {
         byte[] bytes = commands.ToArray();

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Commands.Json;
 
-/// <summary>Random paths and edits, compared with the same on nodes of System.Text.Json.</summary>
+/// <summary>Applies random JSON paths and edits, and compares the results with a System.Text.Json model.</summary>
 public sealed class JsonModelTests : JsonNodeTest
 {
     [Theory]
@@ -60,7 +60,7 @@ public sealed class JsonModelTests : JsonNodeTest
         Assert.InRange(changes, 50, 600);
     }
 
-    /// <summary>Draws a command, and does to the model what it should do.</summary>
+    /// <summary>Picks a random command, and applies its expected effect to the model.</summary>
     private static string[] Edit(RandomJson random, string path, JsonModelLocation[] matches)
     {
         string value = random.Value(random.Random.Next(3));

@@ -26,7 +26,7 @@ internal sealed record JsonModelLocation(JsonNode? Value, JsonModelLocation? Par
     public decimal Number => decimal.Parse(Text, CultureInfo.InvariantCulture);
 }
 
-/// <summary>The text of a path, and its meaning in the plainest form.</summary>
+/// <summary>A JSON path's text, with a simple reference implementation of what it selects.</summary>
 internal sealed record ModelPath(string Text, Func<JsonModelLocation, IEnumerable<JsonModelLocation>> Select);
 
 /// <summary>Draws documents and paths from few names and values, so that paths often match.</summary>

@@ -383,7 +383,7 @@ public sealed class EvictionTests : IDisposable
         _node.Line("PING");
         long allocated = long.MaxValue;
 
-        // A list somewhere may have to grow once; a thousand evictions that allocate nothing are enough.
+        // Allow for a one-time allocation, such as a list growing: one run of a thousand evictions without allocation is enough.
         for (var round = 0; round < 3 && allocated > 0; round++)
         {
             _node.Replication.DropPropagated();

@@ -5,7 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Search;
 
-/// <summary>Long queries and builds run in slices. Here every reading of the clock takes a fifth of a slice.</summary>
+/// <summary>Long queries and index builds run in time slices. In these tests, each reading of the clock advances it by a fifth of a slice.</summary>
 public sealed class QuerySchedulerTests : IDisposable
 {
     private const int Documents = 2000;

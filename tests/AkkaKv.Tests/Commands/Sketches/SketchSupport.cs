@@ -57,7 +57,7 @@ internal static class SketchSupport
 
     public static byte[] UInt32s(params uint[] words) => [.. words.SelectMany(BitConverter.GetBytes)];
 
-    /// <summary>Numbers below <paramref name="kinds"/>, of which the nth is drawn in proportion to 1/n.</summary>
+    /// <summary>Random numbers below <paramref name="kinds"/> in a Zipf distribution: the nth has a probability proportional to 1/n.</summary>
     public static int[] Zipf(int kinds, int length, int seed)
     {
         double sum = 0;

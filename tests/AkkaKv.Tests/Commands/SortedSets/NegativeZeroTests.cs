@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.SortedSets;
 
-/// <summary>The score -0, which Redis shows as it is wherever it is not a whole number in a compact sorted set.</summary>
+/// <summary>Tests the score -0. Redis preserves its sign, except where a compact sorted set stores it as an integer.</summary>
 public sealed class NegativeZeroTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -7,7 +7,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Streams;
 
-/// <summary>Streams with consumer groups that change in every way in which commands change them, while up to three snapshots walk them.</summary>
+/// <summary>Changes streams and their consumer groups in every way that commands can, while up to three snapshots are being written.</summary>
 public sealed class GroupSnapshotTests
 {
     private const int SnapshotsMax = 3;

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Tests.Keyspace.Hashes;
 
-/// <summary>What a field of a hash should hold.</summary>
+/// <summary>The expected state of a hash field.</summary>
 internal readonly record struct ModelledField(string Value, long ExpireAtMs)
 {
     public bool Expires => ExpireAtMs != Database.NoExpiry;

@@ -7,7 +7,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Tests.Keyspace.Stress;
 
-/// <summary>Random changes to one value, made to the stored and to the plain one alike.</summary>
+/// <summary>Applies the same random changes to a stored value and to its model.</summary>
 internal sealed class ValueChanges(Random random)
 {
     private const int LongBurst = 2500;

@@ -146,7 +146,7 @@ internal sealed class ModelledSets : IDisposable
         }
     }
 
-    /// <summary>Removes members as they lie in the set, which is what SPOP does.</summary>
+    /// <summary>Removes members in their stored order, as SPOP does.</summary>
     private void RemoveAtRandom(Database database, Dictionary<string, SortedSet<string>> model, string key)
     {
         for (var count = _random.Next(5); count > 0 && model.ContainsKey(key); count--)

@@ -2,7 +2,7 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>The files and the manifest of an append-only file, on a disk that fails to take a manifest.</summary>
+/// <summary>Tests the files and the manifest of an append-only file, on a disk where replacing the manifest fails.</summary>
 public sealed class AofDirectoryTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akkakv-aof-");

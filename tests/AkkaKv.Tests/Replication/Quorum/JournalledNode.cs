@@ -7,7 +7,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
-/// <summary>One process run of a data node, reduced to its quorum.json: the real journal and file, with the data files given as values.</summary>
+/// <summary>Simulates one run of a data node with only its quorum.json: the journal and that file are real, and the data files are represented by values.</summary>
 internal sealed class JournalledNode
 {
     public const string Boot = "first boot";
@@ -40,7 +40,7 @@ internal sealed class JournalledNode
     /// <summary>An RDB file that is saved now.</summary>
     public LoadedFiles RdbFile => AppendOnlyFile with { IsAppendOnly = false };
 
-    /// <summary>Loads files, and keeps a stream from there unless it is a master that waits to hear its role.</summary>
+    /// <summary>Simulates loading the data files. The node then continues their replication history, unless it is a master that still waits to learn its role.</summary>
     public JournalledNode Load(LoadedFiles files, bool keepsStream = true)
     {
         Verdict = Journal.Examine(files);
@@ -58,7 +58,7 @@ internal sealed class JournalledNode
         return this;
     }
 
-    /// <summary>Adds a quorum mark that admits this node to its replication history, but not yet to its files.</summary>
+    /// <summary>Appends the replication stream record that admits this node to the quorum. The record is not in the node's files yet.</summary>
     public void Mark(long epoch, params string[] members)
     {
         History.Buffer.Append(new byte[50]);

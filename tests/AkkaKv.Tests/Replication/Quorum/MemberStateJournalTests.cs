@@ -6,7 +6,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
-/// <summary>What a data node claims about its data after a restart. A test simulates a kill by simply no longer using a node.</summary>
+/// <summary>Tests what a data node reports about the completeness of its data after a restart. A test simulates a kill by no longer using a node.</summary>
 public sealed class MemberStateJournalTests : IDisposable
 {
     private const string Rebooted = "second boot";
@@ -243,7 +243,7 @@ public sealed class MemberStateJournalTests : IDisposable
 
     private JournalledNode Start(string boot = JournalledNode.Boot) => new(_directory.FullName, boot);
 
-    /// <summary>A node that counts in epoch 3 and has confirmed some writes.</summary>
+    /// <summary>Creates a node that is a quorum member in epoch 3 and has confirmed some writes.</summary>
     private JournalledNode Member(DurabilityLevel by)
     {
         var node = Start().Load(default);

@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
-/// <summary>When a member lets a master replace its keys, and when it keeps a copy first.</summary>
+/// <summary>Tests when a quorum member lets a master overwrite its data, and when it first preserves a copy.</summary>
 public class OverwriteRulesTests
 {
     private const long AfterLoss = EpochGeneration.Length + 1;

@@ -5,7 +5,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
-/// <summary>When a master may lead its shard, and what of its stream is committed.</summary>
+/// <summary>Tests when a master may lead its shard, and how much of its replication stream is committed.</summary>
 public class QuorumLeadershipTests
 {
     private static readonly string[] Members = ["a:1", "b:1", "c:1"];

@@ -13,7 +13,7 @@ internal sealed class RouterClient(RouterWorld world, FakeSocket socket)
     /// <summary>Whether requests go as RESP arrays, as libraries send them. Their words then cannot be quoted.</summary>
     public bool SendsArrays { get; set; }
 
-    /// <summary>Sends a pipeline, and lets router and masters work until they rest.</summary>
+    /// <summary>Sends a pipeline, and runs the router and masters until they are idle.</summary>
     public void Send(string pipeline)
     {
         socket.Write(

@@ -28,7 +28,7 @@ public abstract class RouterTest(int shards) : IDisposable
     /// <summary>The first shard's master executes the pipeline, and none of its replies arrives.</summary>
     protected void SendUnanswered(string pipeline)
     {
-        // Afterwards the shared connections are open, and a transaction does not wait for the reply to its MULTI.
+        // Opens the router's shared connections, so that a later transaction does not wait for the reply to its MULTI.
         Client.Ask("MULTI|EXEC");
         Client.Ask("GET b");
         Client.Ask("DEL b");

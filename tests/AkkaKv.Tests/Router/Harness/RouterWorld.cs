@@ -69,7 +69,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
 
     public TestMaster this[int shard] => _masters[shard];
 
-    /// <summary>A new client, whose home is the first shard while all are up.</summary>
+    /// <summary>Connects a new client. While all shards are up, its requests without keys go to the first shard.</summary>
     public RouterClient Connect()
     {
         _lastId += _masters.Count - 1 - (_lastId % _masters.Count);

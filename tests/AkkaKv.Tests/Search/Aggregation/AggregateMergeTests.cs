@@ -7,7 +7,7 @@ using AkkaKv.Search.Documents;
 
 namespace AkkaKv.Tests.Search.Aggregation;
 
-/// <summary>The merged parts of several indexes equal one index with all the data.</summary>
+/// <summary>Merging the partial aggregation results of several indexes gives the same result as one index with all the data.</summary>
 public sealed class AggregateMergeTests : IDisposable
 {
     private const string Schema = "SCHEMA a NUMERIC b NUMERIC t TAG v VECTOR FLAT 6 TYPE FLOAT64 DIM 1 DISTANCE_METRIC L2";

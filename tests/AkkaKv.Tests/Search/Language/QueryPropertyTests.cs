@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.Search.Language;
 
 public sealed class QueryPropertyTests
 {
-    // A set of the 64 documents that have each possible choice of six terms.
+    // A subset of 64 documents, one for each combination of six terms.
     private static readonly ulong[] DocumentsWith =
         [.. Enumerable.Range(0, 6)
             .Select(term => Enumerable.Range(0, 64).Aggregate(0UL, (set, document) => set | ((ulong)((document >> term) & 1) << document)))];

@@ -150,13 +150,13 @@ public sealed class FrameworkQueryTests : IDisposable
 
     private RespValue Run(string line)
     {
-        // Spring AI names its parameter BLOB, so the word stands for the vector only where no second one follows.
+        // Spring AI names its parameter BLOB, so the placeholder BLOB is replaced by the vector only if no second BLOB follows it.
         string[] words = Split(line);
         RespValue reply = _node.Do([.. words.Select((word, i) => word == "BLOB" && words.ElementAtOrDefault(i + 1) != "BLOB" ? Vector(1, 0) : word)]);
         Assert.False(reply.IsError, reply.Text);
         return reply;
     }
 
-    /// <summary>The reply without quotes and without the marks of integers.</summary>
+    /// <summary>The reply as text, without quotes and without the prefix of integers.</summary>
     private string Ask(string line) => Run(line).ToString().Replace("\"", "").Replace("(integer) ", "");
 }

@@ -79,7 +79,7 @@ public sealed class SearchOverShardsTests : ShardedSearchTest
     [Fact]
     public void Any_client_can_read_a_cursor()
     {
-        // The client's home shard, which merges the search results, changes to another shard than that of new clients.
+        // The shard that merges this client's search results changes, so that it differs from the one that new clients get.
         Fill();
         World.Master.Kill();
         World.Pass(100);

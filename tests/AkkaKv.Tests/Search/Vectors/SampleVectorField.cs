@@ -39,7 +39,7 @@ internal sealed class SampleVectorField : IDisposable
         EfConstruction = 40,
     };
 
-    /// <summary>Builds a nearest-neighbour request whose ties go to the higher document id, which no scan does by itself.</summary>
+    /// <summary>Builds a nearest-neighbour request whose ties go to the higher document id, an order that no scan would produce by accident.</summary>
     public static NearestRequest Request(int count, int? ef = null, bool isExact = false) => new(count, (left, right) => right.CompareTo(left), ef, isExact);
 
     /// <summary>Runs a search to its end, with an action between its steps.</summary>

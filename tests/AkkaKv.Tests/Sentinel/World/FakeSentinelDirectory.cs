@@ -3,7 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>A fake sentinel around a world's monitor, as the commands see it, with helpers that send it requests.</summary>
+/// <summary>A fake sentinel that exposes a simulated monitor to the SENTINEL commands, with helpers that send it requests.</summary>
 internal sealed class FakeSentinelDirectory(SentinelWorld world, string sentinelId) : ISentinelDirectory
 {
     public string MyId => sentinelId;

@@ -4,7 +4,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>One monitor fed by hand, for rules that need no world around them.</summary>
+/// <summary>A sentinel monitor whose inputs the test supplies directly, for rules that need no simulated cluster.</summary>
 internal sealed class MonitorProbe
 {
     private readonly SentinelOutbox _outbox = new();

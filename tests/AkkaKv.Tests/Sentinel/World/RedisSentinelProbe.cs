@@ -3,10 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>
-/// One monitor that remembers its votes, and a world in which every link opens at once and every PING and INFO of a link that is not cut
-/// off is answered.
-/// </summary>
+/// <summary>A sentinel monitor that remembers its votes, in a simulation where links open at once, and every PING and INFO is answered unless its link is cut off.</summary>
 internal sealed class RedisSentinelProbe
 {
     private readonly SentinelOutbox _outbox = new();

@@ -4,10 +4,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>
-/// Runs a scenario file. Lines that start with <c>#</c> are comments, with <c>&gt;</c> orders; everything else is what the orders before
-/// it produced. <see cref="Run"/> returns the file as it should be.
-/// </summary>
+/// <summary>Runs a scenario file. Lines that start with <c>#</c> are comments, those with <c>&gt;</c> are commands, and all others are the expected output of the commands before them. <see cref="Run"/> returns the file with the actual output.</summary>
 internal sealed class ScenarioScript
 {
     private readonly SentinelWorld _world = new();
