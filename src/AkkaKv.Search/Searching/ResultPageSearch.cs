@@ -61,7 +61,7 @@ internal sealed class ResultPageSearch
                 yield return step;
             }
 
-            // KNN returns at most k documents, so when it has returned k, more may match.
+            // KNN stops at k documents. If it found k and some have dropped out since, others may match that it did not return.
             bool hasMore = Total > offset + Rows.Count || (Total < matches && matches == _plan.Query.Nearest?.Count);
             if (Rows.Count == count || !hasMore)
             {

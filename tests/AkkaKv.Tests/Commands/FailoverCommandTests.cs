@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>FAILOVER's arguments, and what it holds back.</summary>
+/// <summary>Tests FAILOVER's arguments, and which commands are delayed or refused during a failover.</summary>
 public sealed class FailoverCommandTests : IDisposable
 {
     private readonly TestNode _node = new();
