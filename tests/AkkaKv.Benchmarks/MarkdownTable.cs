@@ -13,6 +13,6 @@ internal static class MarkdownTable
 
     public static void Row(params string[] cells) => Console.WriteLine($"| {string.Join(" | ", cells)} |");
 
-    /// <summary>A figure without more decimals than a measurement can support.</summary>
+    /// <summary>Formats a measured value with one decimal below 100, and with none from 100 on.</summary>
     public static string Number(double value) => double.IsNaN(value) ? "–" : value.ToString(value < 100 ? "N1" : "N0");
 }

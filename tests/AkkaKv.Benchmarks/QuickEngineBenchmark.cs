@@ -106,8 +106,7 @@ internal static class QuickEngineBenchmark
         }
 
         Array.Sort(nanoseconds);
-        // An object has 24 bytes at least. A small fraction of a byte is what the runtime itself takes now and then: a thread gets its memory in pieces of 8
-        // KB.
+        // Tolerate a small fraction of a byte per operation: that is the runtime's own occasional allocation, counted in 8 KB chunks. A real allocation takes at least 24 bytes.
         var clean = bytes < Operations / 10;
         Console.WriteLine($"| {name} | {nanoseconds[Rounds / 2]:F0} | {bytes / (double)Operations:F3}{(clean ? "" : " **must be 0**")} |");
         return clean;

@@ -7,7 +7,7 @@ namespace AkkaKv.Benchmarks.Backups;
 /// <summary>Measures what a backup costs the cluster and its clients.</summary>
 internal static class BackupSourceCosts
 {
-    /// <summary>Measures one client's write latency at a master of three shards with a quorum, during a backup and for the same time without one.</summary>
+    /// <summary>Measures one client's write latency at one master of a three-shard cluster with quorum writes, during a backup and for the same time without a backup.</summary>
     public static void MeasureWaits(BackupOptions options)
     {
         using var cluster = new LocalProcesses(options.Program, options.BasePort, "--shards", "3", "--set", "akkakv.persistence.save=");

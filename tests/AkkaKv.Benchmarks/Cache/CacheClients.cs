@@ -25,7 +25,7 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
     /// <summary>The number of requests sent so far.</summary>
     public long Sent { get; private set; }
 
-    /// <summary>The longest time that some requests waited for their replies.</summary>
+    /// <summary>The longest time that a batch of requests waited for its replies.</summary>
     public TimeSpan Longest { get; private set; }
 
     /// <summary>Sends requests for the given time. The counters are reset halfway, when the cache is full.</summary>

@@ -49,7 +49,7 @@ internal static class DocumentComparison
         return 0;
     }
 
-    // Two values of different lengths take turns, so that most writes move the bytes behind the field.
+    // Builds a write request that alternates between two values of different lengths, so that most writes must shift the bytes after the field.
     private static MeasuredRequest Write(string name, string command, int keys, string quote = "\"") =>
         new(name, $"{command} {quote}sixteen-letters-{quote};{command} {quote}now-twenty-letters--{quote}", keys);
 
@@ -138,6 +138,6 @@ internal static class DocumentComparison
     /// <param name="Name">The request's label in the result table.</param>
     /// <param name="Words">The request's text, in the syntax of <see cref="RequestBatch"/>.</param>
     /// <param name="Keys">Exclusive upper bound of the request's random numbers; with 0 each number is new.</param>
-    /// <param name="Preparation">Commands before each turn, with semicolons between them.</param>
+    /// <param name="Preparation">Semicolon-separated commands that run before each measurement of the request.</param>
     private sealed record MeasuredRequest(string Name, string Words, int Keys, string Preparation = "");
 }

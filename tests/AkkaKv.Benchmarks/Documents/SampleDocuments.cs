@@ -1,6 +1,6 @@
 namespace AkkaKv.Benchmarks.Documents;
 
-/// <summary>The documents that are measured. They have no blanks, so that they are one word of a request.</summary>
+/// <summary>The JSON documents that are measured. They contain no spaces, so that each is a single argument of a space-separated request.</summary>
 internal static class SampleDocuments
 {
     /// <summary>The number of 1 KB records in a 1 MB document.</summary>
@@ -35,6 +35,6 @@ internal static class SampleDocuments
     /// <summary>An object of 1 MB whose members are short strings.</summary>
     public static string Wide => $"{{{string.Join(',', Enumerable.Range(0, WideMembers).Select(number => $"\"member{number:D12}\":\"sixteen-letters-\""))}}}";
 
-    /// <summary>An array of 1 KB with short decimals, which is the hardest case for a binary form.</summary>
+    /// <summary>A 1 KB JSON array of short decimals, which is the worst case for a binary encoding.</summary>
     public static string Decimals => $"[{string.Join(',', Enumerable.Range(0, 204).Select(number => $"{number % 10}.{11 + (number % 8)}"))}]";
 }

@@ -14,7 +14,7 @@ internal sealed class FailoverTrials : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
-    /// <summary>A node that has just been started warms up for more than a second, on the processors that the next failover needs.</summary>
+    /// <summary>The wait after a node's restart. A new node warms up for more than a second, which would take processor time from the next failover.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(2);
 
     private readonly FailoverOptions _options;
@@ -169,8 +169,7 @@ internal sealed class FailoverTrials : IDisposable
         Await("a write", () => writer.Written > written);
         var gap = writer.TakeLongestGap().TotalMilliseconds;
 
-        // Sentinels take a silence of up to three times down-after for a late answer, and after three of those in a minute they wait longer in every further
-        // trial.
+        // Prolong the outage. Sentinels treat a silence of up to three times down-after as a late reply, and after three late replies in a minute they would wait longer in every further trial.
         if (kind is FailoverKind.Stop or FailoverKind.Cut)
         {
             Thread.Sleep(TimeSpan.FromMilliseconds(2.5 * gap));

@@ -11,9 +11,7 @@ internal static class HostedTopology
 
     /// <summary>Builds the start info of each process of the topology.</summary>
     /// <param name="network">Provides the data nodes' hosts; the other processes run on its central host.</param>
-    /// <param name="options">
-    /// The program, and the port of the router on loopback; those of the sentinels begin eleven above it, as in the local topology.
-    /// </param>
+    /// <param name="options">The akkakv program and the router's loopback port. The sentinels' ports start at the router's port plus 11, as in the local topology.</param>
     /// <param name="directory">The directory for all files of the processes.</param>
     public static IEnumerable<ProcessStartInfo> Plan(HostNetwork network, FailoverOptions options, string directory)
     {

@@ -2,10 +2,7 @@ using System.Numerics;
 
 namespace AkkaKv.Benchmarks.Latency;
 
-/// <summary>
-/// Counts times in buckets whose width is a 128th of the time itself, so percentiles of any number of samples are exact to a percent. Adding allocates nothing.
-/// The unit is nanoseconds.
-/// </summary>
+/// <summary>A histogram of latencies in nanoseconds. Each bucket is about 1/128 of its value wide, so percentiles are accurate to one percent for any number of samples. Adding a sample allocates nothing.</summary>
 internal sealed class LatencyHistogram
 {
     // Base-2 logarithm of the number of buckets per power of two.

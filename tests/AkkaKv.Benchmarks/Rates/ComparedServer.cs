@@ -10,15 +10,13 @@ internal enum ComparisonRole
     Ours,
     Before,
 
-    /// <summary>Redis or Valkey; the better of them counts.</summary>
+    /// <summary>A Redis or Valkey server. AkkaKv is compared with the better of the two.</summary>
     Peer,
     Garnet,
     Floor,
 }
 
-/// <summary>
-/// One server of a comparison with its data set and its clients. Its process is stopped except during its own turns, so it cannot disturb the others.
-/// </summary>
+/// <summary>One server of a comparison, with its data set and its clients. Its process is frozen except while it is being measured, so it cannot disturb the other servers.</summary>
 internal sealed class ComparedServer : IDisposable
 {
     /// <summary>Above this processor time for a small request, a single round with deep pipelines would take seconds.</summary>
@@ -26,7 +24,7 @@ internal sealed class ComparedServer : IDisposable
 
     private const int WarmUpPassesMax = 8;
 
-    /// <summary>Unmeasured load at the start of a turn, during which overdue timers fire and the processor's caches fill.</summary>
+    /// <summary>The duration of unmeasured load after a server is unfrozen, during which overdue timers fire and the processor's caches fill.</summary>
     private static readonly TimeSpan LeadIn = TimeSpan.FromMilliseconds(15);
 
     private readonly ServerProcess _server;
@@ -53,7 +51,7 @@ internal sealed class ComparedServer : IDisposable
 
     private int Keys => Math.Min(_options.Keys, Test.KeysMax);
 
-    /// <summary>The keys or elements at the start of a turn. Pops must not run out.</summary>
+    /// <summary>The number of keys or elements that the server holds before each measurement. It must be enough that pops never find the data set empty.</summary>
     private long Stock =>
         Test.Effect == DataSetSizeEffect.Shrinks ? Math.Max(Keys, 10L * Math.Max(2 * _options.Requests, _options.Pipelines.Append(16).Max())) : Keys;
 
@@ -107,7 +105,7 @@ internal sealed class ComparedServer : IDisposable
         _server.Dispose();
     }
 
-    /// <summary>.NET compiles hot code again while it runs: the request path during the first test, and later each command's own code.</summary>
+    /// <summary>Loads the server until .NET has optimised its hot code: the request path during the first test, and later each command's own code.</summary>
     private void WarmUp(bool isFirst)
     {
         if (Side is ComparisonRole.Peer or ComparisonRole.Floor)
@@ -185,7 +183,7 @@ internal sealed class ComparedServer : IDisposable
             result.Latencies.Percentile(0.5) / 1e6, result.Latencies.Percentile(0.99) / 1e6, result.Latencies.Max / 1e6);
     }
 
-    /// <summary>The kernel's count for a running thread is up to a tick behind, so the server gets a moment to fall asleep.</summary>
+    /// <summary>Reads the server's processor time after a short pause, because the kernel's figure for a running thread lags by up to one tick.</summary>
     private TimeSpan SettledProcessorTime()
     {
         Thread.Sleep(1);

@@ -6,10 +6,7 @@ using AkkaKv.Benchmarks.Load;
 
 namespace AkkaKv.Benchmarks.Rates;
 
-/// <summary>
-/// A server that does nothing: one read and one write for a batch, with an OK for each asterisk, which begins a request. Its processor time is what the kernel
-/// costs every server, and its rate is what the load generator can reach.
-/// </summary>
+/// <summary>A baseline server that executes nothing: it reads a batch, counts the asterisks that begin requests, and writes one OK for each. Its processor time is the kernel's overhead for any server, and its request rate is the load generator's limit.</summary>
 internal static class NoOpServer
 {
     private const int ListenerTag = 0;

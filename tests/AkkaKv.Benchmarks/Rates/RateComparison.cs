@@ -4,7 +4,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Rates;
 
-/// <summary>Loads an AkkaKv node and its peers in many short turns, so that machine noise affects all equally.</summary>
+/// <summary>Measures AkkaKv and the other servers alternately in many short intervals, so that machine noise affects all equally.</summary>
 internal static class RateComparison
 {
     private const double CompilingShareMax = 0.05;
@@ -131,7 +131,7 @@ internal static class RateComparison
         var compiledBefore = contenders.ToDictionary(contender => contender, contender => contender.CompilerTime);
         for (var round = 0; round < rounds; round++)
         {
-            // In a fixed order each server would always inherit the same neighbour's caches.
+            // Shuffle the servers. In a fixed order, each would always start with the processor caches left by the same predecessor.
             Random.Shared.Shuffle(order);
             foreach (var series in order)
             {

@@ -30,7 +30,7 @@ internal sealed record RateTest(string Name, string Request, string? Fill = null
 
     public static string Get => "GET key:#";
 
-    /// <summary>The tests with small values. Those with the same data are neighbours, which saves filling.</summary>
+    /// <summary>The tests with small values. Tests that use the same data set are adjacent, so that it is filled only once.</summary>
     public static IReadOnlyList<RateTest> All { get; } =
     [
         new("SET", Set, Set),

@@ -6,9 +6,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>
-/// The text of page.md with the sections measured so far. They are kept under a digest of the program and the setup, so a page never mixes two builds.
-/// </summary>
+/// <summary>The benchmark report: the template page.md, filled with the sections measured so far. Results are stored under a digest of the program and the setup, so a report never mixes two builds.</summary>
 internal sealed class ReportPage
 {
     private readonly ReportOptions _options;

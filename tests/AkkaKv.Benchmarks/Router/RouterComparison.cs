@@ -9,7 +9,7 @@ namespace AkkaKv.Benchmarks.Router;
 /// </summary>
 internal static class RouterComparison
 {
-    /// <summary>Requests per pipeline position in the first run of a load, which estimates its rate.</summary>
+    /// <summary>The request count of the first run, which only estimates the rate. It is multiplied by the pipeline depth.</summary>
     private const int ProbeRequests = 10_000;
 
     private static readonly (string Test, int Pipeline)[] Rows = [("GET", 1), ("SET", 1), ("GET", 16), ("SET", 16)];

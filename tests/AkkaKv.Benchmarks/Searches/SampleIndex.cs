@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Searches;
 
-/// <summary>A server with hashes that have a tag, a number and a text. Ten documents share a tag, and the numbers count the documents.</summary>
+/// <summary>A server with indexed hashes that each have a tag, a number and a text. Ten documents share a tag, and the numbers are consecutive.</summary>
 internal sealed class SampleIndex : IDisposable
 {
     public const int Matches = 10;

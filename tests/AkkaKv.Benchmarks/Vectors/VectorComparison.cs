@@ -4,10 +4,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Vectors;
 
-/// <summary>
-/// The same vectors in a vector set of AkkaKv and of Redis, and without quantization also in an index of AkkaKv. Each is asked at the smallest EF at which it
-/// finds 95% of what an exact scan of its own stored vectors finds.
-/// </summary>
+/// <summary>Compares vector search on the same vectors in AkkaKv's vector set, Redis's vector set and, without quantization, an AkkaKv search index. Each is queried at the smallest EF that gives 95% recall against an exact scan of its own stored vectors.</summary>
 internal static class VectorComparison
 {
     private const int Queries = 500;

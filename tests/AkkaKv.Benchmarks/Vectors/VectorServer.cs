@@ -126,7 +126,7 @@ internal sealed class VectorIndexServer(ServerProcess server, float[][] queries)
         Connection.Call($"FT.CREATE {name} PREFIX 1 {name}: SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM {vectors[0].Length} DISTANCE_METRIC COSINE");
         Connection.SendMany(vectors.Length, (request, index) => request.Add("HSET"u8).Add($"{name}:{index}").Add("v"u8).Add(Bytes(vectors[index])));
 
-        // A server without requests spends all its time on linking, so linking is done when the server is idle.
+        // The server links vectors into the graph whenever it has no requests, so the graph is complete when the server becomes idle.
         var busyUntil = clock.Elapsed;
         for (var quietGlances = 0; quietGlances < quietGlancesMin;)
         {

@@ -3,9 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
-/// <summary>
-/// Appends rising numbers to lists all over the slots, one after the other, and notes when each was acknowledged. It never repeats a request.
-/// </summary>
+/// <summary>A client that appends increasing numbers, one at a time, to lists in many slots, and records when each was acknowledged. It never retries a request.</summary>
 internal sealed class AppendingClient : IDisposable
 {
     private const int ListCount = 32;

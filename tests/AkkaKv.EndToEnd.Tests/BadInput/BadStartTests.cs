@@ -45,7 +45,7 @@ public sealed class BadStartTests : IDisposable
     [Fact]
     public async Task A_data_directory_that_may_not_be_written_is_named()
     {
-        // A file in the path stops every user; missing permissions would not stop root.
+        // Put a file where a parent directory should be. Unlike missing permissions, that makes the start fail for root too.
         string path = Path.Combine(_directory.Write("file", ""), "data");
         using TestProcess process = TestProcess.AkkaKv("node", "--set", $"akkakv.gateway.port={FreePorts.One()}", "--set", $"akkakv.data-dir={path}");
         Assert.Equal(1, await process.EndAsync());

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.BadInput;
 
-/// <summary>A process that does not know the cluster's secret stays outside, and both sides say so.</summary>
+/// <summary>A process with the wrong cluster secret cannot join, and both sides log the refusal.</summary>
 public sealed class ClusterSecretTests
 {
     [Fact]

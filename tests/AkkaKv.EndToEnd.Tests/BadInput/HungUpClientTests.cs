@@ -54,7 +54,7 @@ public sealed class HungUpClientTests(HungUpClientTests.TlsNodeFixture nodes) : 
                 await client.CallAsync("PING");
                 await client.SendAsync("BLPOP", "hung-up:list", "0");
 
-                // Otherwise the end of the stream arrives together with the request.
+                // In every second round, wait until the client is blocked. In the other rounds the disconnect arrives together with the request.
                 if (round % 2 == 0)
                 {
                     await AwaitClientsAsync(nodes, "blocked_clients:1");

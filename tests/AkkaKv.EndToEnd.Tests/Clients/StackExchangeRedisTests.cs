@@ -98,7 +98,7 @@ public abstract class StackExchangeRedisTests(ISharedServer server) : IAsyncLife
         var pattern = RedisChannel.Pattern("ser:n*");
         ISubscriber subscriber = Connection.GetSubscriber();
 
-        // The library opens its second connection in the background, and without it remembers a subscription instead of making it.
+        // The library opens its pub/sub connection in the background. Until then it only queues subscriptions.
         await Eventually.TrueAsync("the connection for subscriptions", () => Task.FromResult(subscriber.IsConnected(channel)));
         await subscriber.SubscribeAsync(channel, (_, message) => received.Enqueue($"channel {message}"));
         await subscriber.SubscribeAsync(pattern, (from, message) => received.Enqueue($"pattern {from} {message}"));

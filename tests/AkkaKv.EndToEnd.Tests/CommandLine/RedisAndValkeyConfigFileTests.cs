@@ -79,10 +79,7 @@ public sealed class RedisAndValkeyConfigFileTests : IDisposable
 
     private static string ProgramOf(string server, string role) => server == Peer.ValkeyServer ? $"valkey-{role}" : $"redis-{role}";
 
-    /// <summary>
-    /// The installed file without its addresses and paths. Valkey's package has none, so its directives are kept here. Empty if this user may not read
-    /// Debian's.
-    /// </summary>
+    /// <summary>Returns the configuration file that a server's package ships, without its addresses and paths. Valkey's package ships none, so its directives are passed in. Empty if this user may not read Debian's file.</summary>
     private static string Shipped(string server, string inDebian, string inConda, string ofValkey)
     {
         string program = InstalledPrograms.Find(server)!;

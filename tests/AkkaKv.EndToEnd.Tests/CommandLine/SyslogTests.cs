@@ -2,9 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>
-/// <c>syslog-enabled yes</c>, <c>syslog-ident</c> and <c>syslog-facility</c>: the log is in the system's log as well, as a redis-server has it there.
-/// </summary>
+/// <summary>With <c>syslog-enabled yes</c>, <c>syslog-ident</c> and <c>syslog-facility</c>, log lines also go to syslog, in the same form as redis-server's.</summary>
 public sealed class SyslogTests : IDisposable
 {
     private static readonly string Executable = TestProcess.Program;

@@ -85,7 +85,7 @@ public sealed partial class BlockingDifferentialTests
             Comparable(peer, PropagatedCommands.Parse(node.Replication.PropagatedBytes)));
     }
 
-    /// <summary>Redis 8 sends SELECT behind MULTI and we before it, so there each command is shown with its database instead.</summary>
+    /// <summary>Formats a replication stream for comparison. Redis 8 sends SELECT after MULTI and AkkaKv before it, so for Redis 8 each command is labelled with its database instead.</summary>
     private static IEnumerable<string> Comparable(Peer peer, List<Request> stream)
     {
         string database = "";

@@ -110,13 +110,13 @@ public sealed class CommandTableDifferentialTests
     private static IEnumerable<string> Tokens(string arguments) =>
         arguments.Split([' ', ',', '"', '[', ']']).Where(word => word.Length > 0 && char.IsAsciiLetterUpper(word[0]));
 
-    /// <summary>Commands and subcommands by their full names, without arrays and modules (vector sets are one).</summary>
+    /// <summary>Maps full names to commands and subcommands, without the array commands and module commands (which include vector sets).</summary>
     private static Dictionary<string, RespValue> CoreCommands(RespValue commands) => commands.Items
         .Where(command => command[2].Items.All(flag => flag.Text != "module") && command[6].Items.All(category => category.Text != "@array"))
         .SelectMany(command => (RespValue[])[command, .. command[9].Items])
         .ToDictionary(command => command[0].Text);
 
-    /// <summary>What COMMAND tells of each command and subcommand as sets without an order.</summary>
+    /// <summary>The COMMAND properties of each command and subcommand, in a form that ignores their order.</summary>
     private static Dictionary<string, string> Properties(RespValue commands) =>
         CoreCommands(commands).Values.ToDictionary(
             command => command[0].Text,

@@ -15,7 +15,7 @@ public sealed class ConfigDifferentialTests
     /// <summary>Parameters that are fixed only in AkkaKv, depend on Redis's allocator, or are only needed by Redis Cluster.</summary>
     private static readonly string[] Incomparable = ["bind", "port", "dir", "dbfilename", "activedefrag", "cluster-announce-hostname"];
 
-    /// <summary>Redis 8 checks these addresses, names and limits more strictly than 7.0, and lists what is counted for slots in other words.</summary>
+    /// <summary>Parameters that are not compared with Redis 8: it validates these addresses, names and limits more strictly than 7.0, and words the values for slot statistics differently.</summary>
     private static readonly string[] IncomparableWithRedis8 = ["cluster-announce-ip", "cluster-announce-human-nodename", "locale-collate", "maxmemory-samples",
         "cluster-slot-stats-enabled"];
 

@@ -65,7 +65,7 @@ internal sealed class DifferentialRun : IDisposable
         _control.Dispose();
     }
 
-    /// <summary>We propagate older forms than the newer peers do, so the streams are compared by their effect on an empty engine.</summary>
+    /// <summary>Compares replication streams by replaying them on an empty engine, because AkkaKv propagates older command forms than Redis 8 and Valkey do.</summary>
     private string? ReplayDifference(EngineUnderTest engine, List<Request> stream, string whose)
     {
         using EngineUnderTest replica = new(_redis.Peer.Version);
@@ -152,10 +152,7 @@ internal sealed class DifferentialRun : IDisposable
         return null;
     }
 
-    /// <summary>
-    /// In the newer peers the encoding of a string depends on the keys that it had before, and that of a list near the limit on how its nodes were split.
-    /// <see cref="EncodingDifferentialTests"/> compares the rules where they are exact.
-    /// </summary>
+    /// <summary>Whether two replies differ only by a value's encoding. In Redis 8 and Valkey a string's encoding depends on its earlier keys, and that of a list near the size limit on how its nodes were split. <see cref="EncodingDifferentialTests"/> compares the cases with exact rules.</summary>
     private bool DiffersByLayout(Request request, ReadOnlySpan<byte> expected, ReadOnlySpan<byte> actual)
     {
         if (_redis.Peer == Peer.Redis70 || request.Name != "OBJECT")

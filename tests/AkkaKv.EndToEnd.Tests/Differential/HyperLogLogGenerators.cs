@@ -31,10 +31,7 @@ internal static class HyperLogLogGenerators
         pool => pool.Chance(30) ? [pool.Word("SETRANGE"), pool.Key(), pool.Number(0, 16), pool.Binary(1)] : [pool.Word("DEL"), pool.Key()],
     ];
 
-    /// <summary>
-    /// HyperLogLog generators for runs that replay the replication stream. A PFADD that finds damage after some of its elements keeps these and propagates
-    /// nothing, in Redis as here, so a damaged value gets one element at a time.
-    /// </summary>
+    /// <summary>HyperLogLog generators for runs that replay the replication stream. A damaged value gets only one element per PFADD: in Redis and AkkaKv, a PFADD that fails halfway keeps the elements added so far but propagates nothing.</summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Replayable =
     [
         .. Harmless,
@@ -58,9 +55,7 @@ internal static class HyperLogLogGenerators
         }
     }
 
-    /// <summary>
-    /// A sparse value of random runs, which seldom cover the registers exactly; but no run is cut off, because Redis then reads beyond the value.
-    /// </summary>
+    /// <summary>Generates a sparse HyperLogLog from random run-length opcodes, which seldom cover the registers exactly. No opcode is truncated, because Redis would then read past the value's end.</summary>
     private static byte[] Imitation(ArgumentPool pool)
     {
         byte[] header = ArgumentPool.Bytes("HYLL\x01\0\0\0\0\0\0\0\0\0\0\x80");

@@ -1,8 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Draws commands on keys and their expiry. Not RANDOMKEY: which expired keys it comes upon, removes and propagates is chance on both sides.
-/// </summary>
+/// <summary>Generates random key and expiry commands. RANDOMKEY is left out, because it deletes whichever expired keys it happens to pick, which differ between the servers.</summary>
 internal static class KeyGenerators
 {
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =

@@ -30,7 +30,7 @@ internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionServ
                 return false;
             }
 
-            // A connection that the condition does not read stays readable. Waiting for it, too, would spin.
+            // Do not wait on sockets that already have unread input: they stay readable, so the loop would spin.
             List<Socket> idle = _open.FindAll(socket => socket == _sentOn || !socket.Poll(0, SelectMode.SelectRead));
             Socket.Select(idle.Count > 0 ? idle : [.. _open], null, null, PollUs);
         }

@@ -94,10 +94,10 @@ public sealed class NewerCommandDifferentialTests
 
     private static bool IsComparable(Request request) => !Others.Contains(request.Name) && request.Name switch
     {
-        // A spoiled request may end with NX, which is Valkey's option here and unknown to Redis.
+        // A randomly corrupted HSETEX may end with NX, an option that Valkey has and Redis does not.
         "HSETEX" => !Is(request.Arguments[^1], "NX"),
 
-        // Redis 8.8 answers twice if GET meets a digest of the wrong length.
+        // Redis 8.8 sends two replies to a SET that has the GET option and a digest of the wrong length.
         "SET" => !Has(request, "GET")
             || !request.Arguments.Zip(request.Arguments.Skip(1)).Any(pair => pair.Second.Length != 16 && (Is(pair.First, "IFDEQ") || Is(pair.First, "IFDNE"))),
 

@@ -96,9 +96,7 @@ internal sealed class NewerCommandRun(RealRedis redis, int respVersion, string l
         return reply;
     }
 
-    /// <summary>
-    /// Every key with its value and the expiries of its fields. Two clocks gave the expiries of keys, so only their presence counts, as in the digest.
-    /// </summary>
+    /// <summary>Describes every key with its value and field expiries. For a key's own expiry only its presence is shown, as in DEBUG DIGEST, because the servers' clocks differ.</summary>
     private static string Data(TestNode node)
     {
         StringBuilder data = new(node.Line("DEBUG DIGEST"));

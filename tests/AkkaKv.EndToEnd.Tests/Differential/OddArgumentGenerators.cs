@@ -5,10 +5,7 @@ using AkkaKv.Tests.Commands;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Draws the sample requests of the table's rows with one thing wrong or odd about each: an argument that is a number beyond a limit, another key, a word of
-/// another command, an option twice, something missing or too much.
-/// </summary>
+/// <summary>Generates each command's sample request with one mistake or oddity: an out-of-range number, another key, another command's keyword, a repeated option, or a missing or extra argument.</summary>
 internal static class OddArgumentGenerators
 {
     private static readonly CommandGroup[] Groups =

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>We serve the commands and options of all peers, so a request that one of them does not know cannot be compared with it.</summary>
+/// <summary>Keeps generated requests within the syntax of the server being compared with. AkkaKv accepts the commands and options of all Redis and Valkey versions, so replies to other requests would differ.</summary>
 internal static class PeerSyntax
 {
     /// <summary>Whether Redis has the request's command and options at that version, by the versions that the command table names.</summary>
@@ -20,7 +20,7 @@ internal static class PeerSyntax
     /// <summary>Whether something that exists since <paramref name="since"/> is missing at that version.</summary>
     public static bool IsNewer(string since, RedisVersion version) => Version.TryParse(since, out Version? first) && first > Version.Parse(version.Number());
 
-    /// <summary>Changes a command that a random mistake has turned into the syntax of another peer, or that meets a defect of this one.</summary>
+    /// <summary>Rewrites a generated command that accidentally uses syntax of another Redis or Valkey version, or that would trigger a known bug in the compared server.</summary>
     public static void Adapt(Peer peer, List<byte[]> arguments)
     {
         string name = Encoding.Latin1.GetString(arguments[0]).ToUpperInvariant();
@@ -36,7 +36,7 @@ internal static class PeerSyntax
         }
         else if (name == "LSET" && arguments.Count > 2 && peer != Peer.Redis70 && DecimalNumber.TryParse(arguments[2], out long index) && index != (int)index)
         {
-            // The newer peers cut the index to 32 bits and overwrite another element. We refuse it as out of range.
+            // Redis 8 and Valkey truncate the index to 32 bits and overwrite another element. AkkaKv refuses it as out of range.
             arguments[2] = "2147483647"u8.ToArray();
         }
         else if (peer == Peer.Valkey && (name.StartsWith("GEO", StringComparison.Ordinal) || name == "ZADD"))

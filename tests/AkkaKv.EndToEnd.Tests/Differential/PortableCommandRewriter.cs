@@ -1,9 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Redis 7.0 propagates some odd commands as they came, and we in a form that Redis 8 and Valkey execute too. This puts our forms into Redis's stream, so that
-/// the rest can be compared word for word. <see cref="Replication.PeerDataTests"/> checks their effect.
-/// </summary>
+/// <summary>Rewrites Redis 7.0's replication stream so that it can be compared verbatim with AkkaKv's. Redis 7.0 propagates some unusual commands unchanged, while AkkaKv uses forms that Redis 8 and Valkey also accept. <see cref="Replication.PeerDataTests"/> checks the effect of those forms.</summary>
 internal static class PortableCommandRewriter
 {
     public static List<Request> Of(List<Request> stream)

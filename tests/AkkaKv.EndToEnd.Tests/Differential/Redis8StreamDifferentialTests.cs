@@ -111,7 +111,7 @@ public sealed class Redis8StreamDifferentialTests
 
     private static string[] Words(Request request) => [.. request.Arguments.Select(Encoding.Latin1.GetString)];
 
-    /// <summary>Redis takes LIMIT behind an exact threshold only from a master, and ignores it then.</summary>
+    /// <summary>Removes a LIMIT that follows an exact trim threshold. Redis accepts that only from its master, and then ignores it.</summary>
     private static string[] WithoutLimit(string[] words)
     {
         int limit = Array.FindIndex(words, word => word.Equals("LIMIT", StringComparison.OrdinalIgnoreCase));

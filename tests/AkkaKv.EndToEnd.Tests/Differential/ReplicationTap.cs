@@ -61,9 +61,7 @@ internal sealed class ReplicationTap : IDisposable
         return ReadUntil(marker);
     }
 
-    /// <summary>
-    /// Passes over everything propagated so far. The next command of another database than <paramref name="database"/> comes behind its SELECT.
-    /// </summary>
+    /// <summary>Discards everything propagated so far. The next propagated command is preceded by a SELECT, unless it is for <paramref name="database"/>.</summary>
     public void Skip(RawConnection control, int database, string marker)
     {
         control.Execute([Request.Of("SELECT", $"{database}")]);

@@ -54,7 +54,7 @@ internal static class ReplyComparison
     private static bool OmitsValues(Request request) => request.Name is "HSCAN" or "ZSCAN"
         && request.Arguments.Skip(3).Any(word => Ascii.EqualsIgnoreCase(word, "NOVALUES"u8) || Ascii.EqualsIgnoreCase(word, "NOSCORES"u8));
 
-    /// <summary>SORT … BY nosort of a set, whose name begins with one of two letters: its members come in the order of a hash table.</summary>
+    /// <summary>Whether the request is SORT … BY nosort on a set, which is recognised by the key's first letter. Its reply is in hash table order.</summary>
     private static bool IsUnsortedSet(Request request) => request.Name is "SORT" or "SORT_RO"
         && request.Arguments is [_, [(byte)'s' or (byte)'i', ..], ..]
         && request.Arguments.Skip(2).Zip(request.Arguments.Skip(3))

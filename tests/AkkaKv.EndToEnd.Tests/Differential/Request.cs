@@ -40,5 +40,5 @@ internal sealed record Request(byte[][] Arguments)
     }
 }
 
-/// <summary>Commands that stay together when a failing list is shortened: one command, or a whole transaction.</summary>
+/// <summary>One command or a whole transaction. It is kept or removed as a unit when a failing test case is shrunk.</summary>
 internal sealed record Step(IReadOnlyList<Request> Requests);

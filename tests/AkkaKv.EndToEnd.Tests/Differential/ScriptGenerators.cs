@@ -47,7 +47,7 @@ internal static class ScriptGenerators
         }
     }
 
-    /// <summary>A command whose reply is the same whenever it is executed, of no more arguments than a function of Lua takes.</summary>
+    /// <summary>Generates a command whose reply does not depend on when it runs, and that stays within Lua's limit on function arguments.</summary>
     private static Request Command(ArgumentPool pool)
     {
         while (true)

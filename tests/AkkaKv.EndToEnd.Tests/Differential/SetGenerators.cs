@@ -2,10 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Draws commands on sets, and a few that give their keys other values. Members are taken at random only where there is one or all are taken: otherwise both
-/// sides would go on with different sets.
-/// </summary>
+/// <summary>Generates random set commands, and a few that overwrite their keys. Random pops are only generated if the set has one member or all members are popped; otherwise the two servers would be left with different sets.</summary>
 internal static class SetGenerators
 {
     private const string SingleKey = "single";

@@ -60,7 +60,7 @@ internal static class SortGenerators
 
     private static byte[] Hash(ArgumentPool pool) => ArgumentPool.Bytes($"h_{pool.Random.Next(-20, 20).ToString(CultureInfo.InvariantCulture)}");
 
-    /// <summary>A different weight for every number, in an order of its own as number and as text.</summary>
+    /// <summary>Generates a distinct SORT weight for every number. The weights sort differently as numbers and as text.</summary>
     private static IEnumerable<byte[]> Weights()
     {
         for (int number = -20; number <= 20; number++)

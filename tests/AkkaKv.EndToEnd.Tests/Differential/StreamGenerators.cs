@@ -187,7 +187,7 @@ internal static class StreamGenerators
         {
             byte[] id = pool.Chance(30) ? Text(newest) : pool.Chance(4) ? Text(pool.Pick<string>("$", ">")) : Id(pool);
 
-            // Redis 7.0 refuses the id of the last entry.
+            // Avoid "+" (the last entry) as XREAD's id, because Redis 7.0 refuses it.
             yield return id is [(byte)'+'] && newest == "$" ? Text("-") : id;
         }
     }

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>A master of the local topology, whose sentinels wait half a second for an answer, works for seconds at a time.</summary>
+/// <summary>Tests a master that is busy for seconds at a time, in the local topology, whose sentinels wait only half a second for a reply.</summary>
 [Trait(Suites.Name, Suites.Long)]
 public sealed class BusyMasterTests
 {
@@ -17,7 +17,7 @@ public sealed class BusyMasterTests
     [Fact]
     public async Task A_master_that_works_for_seconds_is_not_replaced_and_loses_nothing()
     {
-        // On a busy machine the large value may need longer to the replicas than a reply waits by default.
+        // On a busy machine, replicating the large value may take longer than the default quorum reply timeout.
         using var cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.replication.quorum.reply-timeout=60s"]);
         var master = await cluster.MasterPortAsync();
         var value = new string('x', 30_000_000);

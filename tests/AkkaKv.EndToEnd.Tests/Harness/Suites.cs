@@ -9,6 +9,6 @@ public static class Suites
     /// <summary>One test with real processes for each topology, and the tests that start none. They need no other program.</summary>
     public const string Core = "Core";
 
-    /// <summary>Slow variations of tests that <c>.ci/run</c> has. It leaves them to the Cake target of this name.</summary>
+    /// <summary>The suite of slow variants of other tests. <c>.ci/run</c> skips them; the Cake target of the same name runs them.</summary>
     public const string Long = "Long";
 }

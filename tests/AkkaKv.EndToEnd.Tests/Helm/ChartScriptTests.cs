@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Helm;
 
-/// <summary>The scripts of the chart's pods, with doubles for the programs that they call. A sentinel is a file with its value of awaits-restore.</summary>
+/// <summary>Tests the shell scripts of the Helm chart's pods, with stubs for the programs that they call. Each sentinel is simulated by a file that holds its awaits-restore value.</summary>
 public sealed class ChartScriptTests : IDisposable
 {
     private const string RedisCli = """

@@ -7,7 +7,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
-/// <summary>Hyperion in the real program, which cannot generate code at run time. The test plays the node that shows the page.</summary>
+/// <summary>Tests Hyperion serialization in the real akkakv executable, which cannot generate code at run time. The test acts as the node that serves the status page.</summary>
 public sealed class SentinelOutlookTests
 {
     private const string Secret = "not-a-secret";
@@ -30,7 +30,7 @@ public sealed class SentinelOutlookTests
         var sentinel = system.ActorSelection($"akka.tcp://outlook@127.0.0.1:{clusterPort}/user/node");
         Task<object> AskAsync(int version) => sentinel.Ask(new SentinelViewRequest { OutlookVersion = version }, TimeSpan.FromSeconds(10));
 
-        // The answers are JSON until the sentinel has written and read an example.
+        // The sentinel answers in JSON until it has passed its Hyperion self-test on an example message.
         var outlook = await Eventually.ResultAsync("an answer by Hyperion", async () => await AskAsync(SentinelOutlook.Version) as SentinelOutlook);
 
         Assert.Contains(outlook.Masters, master => master is { Name: "other", Nodes: [{ IsMaster: true }] });

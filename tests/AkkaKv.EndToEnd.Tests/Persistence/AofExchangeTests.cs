@@ -53,7 +53,7 @@ public sealed class AofExchangeTests
         await AofFolder.WriteAllTypesAsync(node.Port, seed: 12);
         var digest = await EndAsync(node);
 
-        // The files left by a crash during a rewrite: two increments and a partial base.
+        // The files left by a crash during an AOF rewrite: two incremental files and a partial base file.
         File.WriteAllText(node.AofPath("appendonly.aof.2.incr.aof"), "*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n*3\r\n$3\r\nSET\r\n$5\r\nlater\r\n$1\r\n1\r\n");
         File.AppendAllText(node.AofPath("appendonly.aof.manifest"), "file appendonly.aof.2.incr.aof seq 2 type i\n");
         File.WriteAllText(node.AofPath("appendonly.aof.2.base.rdb.1.new"), "REDIS0010");
@@ -120,7 +120,7 @@ public sealed class AofExchangeTests
         return peer;
     }
 
-    /// <summary>A redis-server over a folder of ours.</summary>
+    /// <summary>A redis-server that runs on an AkkaKv node's data directory.</summary>
     private sealed class AofPeer : IDisposable
     {
         private readonly TestProcess _process;

@@ -68,7 +68,7 @@ public sealed class FailingDiskTests
         Assert.Equal("MISCONF Errors writing to the AOF file: Input/output error", (await node.CallAsync("SET", "key", "refused")).Text);
         Assert.Equal(0, (await client.CallAsync("WAITAOF", "1", "0", "50"))[0].Integer);
 
-        // The increment's next fsync succeeds, which says nothing about the bytes of the one that failed.
+        // The next fsync of the incremental AOF file succeeds, but that does not make the bytes of the failed fsync durable.
         disk.Fail("fsync", "*.base.rdb*");
         await InfoAsync(node, "aof_last_bgrewrite_status", "err");
         Assert.Equal(0, (await client.CallAsync("WAITAOF", "1", "0", "50"))[0].Integer);

@@ -17,7 +17,7 @@ internal sealed class CountingClients : IAsyncDisposable
     private readonly Task[] _clients = [.. Enumerable.Repeat(Task.CompletedTask, ClientCount)];
     private volatile bool _isStopping;
 
-    /// <summary>Connects all clients to a router, after each has had its last reply from the router before.</summary>
+    /// <summary>Switches all clients to another router, after each has received its last reply from the previous one.</summary>
     public async Task UseAsync(int routerPort)
     {
         await StopAsync();

@@ -4,10 +4,7 @@ using AkkaKv.EndToEnd.Tests.Persistence;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>
-/// Directories that released versions have written, a folder each with what must be found in it. They are the files of a process called <c>node</c>; one
-/// without a name had the name of its address.
-/// </summary>
+/// <summary>Opens data directories written by released versions. Each is stored in a folder together with its expected content. They were written by a process named <c>node</c>; an unnamed process used its address as its name.</summary>
 public sealed class ReleasedDirectoryTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

@@ -81,7 +81,7 @@ public sealed class PeerDataTests
         var load = new RandomLoad(peer, Seed);
         await load.RoundAsync(ours.Port);
 
-        // Valkey reads our increments, but no base with hash fields that expire.
+        // Valkey can load AkkaKv's incremental AOF files, but not a base file with expiring hash fields.
         if (peer != Peer.Valkey)
         {
             await RewriteAsync(ours.Port);

@@ -88,7 +88,7 @@ public sealed class BusyScriptTests
         await Eventually.TrueAsync("a blocked client", async () => await RespConnection.InfoAsync(node.Port, "clients", "blocked_clients") == "1");
         await waiting.SendAsync("GET", "x");
 
-        // Send both in one turn, so that the first is not yet on the disk while the script runs.
+        // Send both commands in one write, so that the RPUSH is not yet on disk while the script runs.
         await script.SendRawAsync($"RPUSH queue v\r\nEVAL \"{Endless}\" 0\r\n");
         await WaitUntilBusyAsync(node);
         Assert.Equal("OK", (await node.CallAsync("SCRIPT", "KILL")).Text);

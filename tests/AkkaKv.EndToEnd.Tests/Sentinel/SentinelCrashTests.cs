@@ -13,7 +13,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>A sentinel in this process whose monitor fails, or that is to crash. Its master's port is free.</summary>
+/// <summary>Tests an in-process sentinel whose monitor actor fails, or that is told to simulate a crash. Nothing listens on its master's port.</summary>
 public sealed class SentinelCrashTests : IAsyncLifetime
 {
     private readonly TestDirectory _directory = new();
@@ -38,7 +38,7 @@ public sealed class SentinelCrashTests : IAsyncLifetime
         var machine = Machine.Real with { Process = _process };
         _system.RunOn(machine);
 
-        // SHUTDOWN makes the monitor fail in the sentinel's own turn, so the next request of a pipeline goes to the failed one.
+        // SHUTDOWN makes the monitor fail while the sentinel actor is handling a message, so the next pipelined request goes to the failed monitor.
         _sentinel = _system.ActorOf(SentinelActor.Props(machine, loaded.Settings!, new TlsContext(loaded.Settings!.Tls), new TrafficCounters(),
             () => _monitor.Tell(Kill.Instance)), "sentinel");
         await _sentinel.Ask<PortsOpened>(OpenPortsRequest.Instance, Eventually.DefaultDeadline);

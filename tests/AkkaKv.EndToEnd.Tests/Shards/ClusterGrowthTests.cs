@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>A master is started beside a running cluster and takes its share; it gives everything back before it ends.</summary>
+/// <summary>A new master joins a running cluster and receives its share of the slots. It gives all slots back before it exits.</summary>
 [Trait(Suites.Name, Suites.Core)]
 public sealed partial class ClusterGrowthTests
 {
@@ -36,7 +36,7 @@ public sealed partial class ClusterGrowthTests
         await Eventually.TrueAsync("no key at the shard that has left", async () => (await RespConnection.InfoAsync(port, "keyspace", "db0")) is null);
         await LocalCluster.KillAsync(port);
 
-        // The removed shard may have been this client's home shard, so use a new connection.
+        // The router may have used the removed shard for this client's keyless commands, so use a new connection.
         using RespConnection later = await RespConnection.OpenAsync(cluster.RouterPort);
         await AssertAllThereAsync(later);
     }

@@ -23,7 +23,7 @@ public sealed class CertificateLoginTests : IDisposable
         using TestProcess node = TestProcess.AkkaKv("valkey-server", Conf("node", _port, "requirepass x"));
         await AssertLoginsAsync();
 
-        // The first request is beyond both limits for clients without a login.
+        // The first request exceeds both limits for unauthenticated clients: the argument count and the argument length.
         Assert.Equal("OK", await AskAsync("node", ["MSET", .. Enumerable.Repeat(new string('x', 20_000), 12)]));
         Assert.Contains("unauthenticated multibulk", await AskAsync("unknown", ["MSET", .. Enumerable.Repeat("x", 12)]));
         Assert.Contains("acl_access_denied_tls_cert:3\r", await AskAsync("node", "INFO", "stats"));

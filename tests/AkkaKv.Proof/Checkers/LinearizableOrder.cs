@@ -15,11 +15,7 @@ public enum OrderSearchOutcome
     Undecided,
 }
 
-/// <summary>
-/// Searches an order of concurrent operations on one key in which each takes effect at one moment between its beginning and its end, and each answer is what a
-/// register answers (the algorithm of Wing and Gong with the memory of visited configurations that Lowe added, "Testing for linearizability", 2016).
-/// An operation of unknown outcome may take effect at any moment after its beginning, or never.
-/// </summary>
+/// <summary>Searches for a linearization of concurrent operations on one key: an order in which each takes effect between its start and end, and each reply matches a sequential register. Uses Wing and Gong's algorithm with Lowe's cache of visited states ("Testing for linearizability", 2016). An operation of unknown outcome may take effect at any time after its start, or never.</summary>
 public sealed class LinearizableOrder
 {
     private const long Never = long.MaxValue;
@@ -36,7 +32,7 @@ public sealed class LinearizableOrder
         _operations = [.. operations.OrderBy(operation => operation.InvokedUs)];
         _isDone = new bool[_operations.Length];
         _mandatoryLeft = _operations.Count(operation => operation.Outcome == OperationOutcome.Acknowledged);
-        // A set of completed operations is identified by the XOR of their random marks.
+        // Each operation gets a random number; a set of completed operations is identified by the XOR of their numbers.
         var random = new Random(1);
         _marks = new UInt128[_operations.Length];
         for (int i = 0; i < _marks.Length; i++)

@@ -1,6 +1,6 @@
 namespace AkkaKv.Proof.Mutations;
 
-/// <summary>A deliberate bug in a core, for mutation testing.</summary>
+/// <summary>A deliberate bug in the product's source, for mutation testing.</summary>
 /// <param name="Name">A sentence that describes the deliberate bug.</param>
 /// <param name="Tests">The tests that should detect the mutant; null if only random simulations do.</param>
 /// <param name="Worlds">

@@ -158,7 +158,7 @@ public sealed class CutOffMasterTests
                 }
                 catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
                 {
-                    // The connection broke, which leaves one write open, or the test is over.
+                    // Either the connection broke, which leaves one write's outcome unknown, or the test is over.
                     await Task.Delay(10 * PaceMs, CancellationToken.None);
                 }
             }

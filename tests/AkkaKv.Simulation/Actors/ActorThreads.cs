@@ -57,7 +57,7 @@ internal sealed class ActorThreads(ProcessLifetime life, SimulatedClock clock, S
         }
     }
 
-    /// <summary>The keyspace begins a long command, and takes no message until <see cref="ReleaseKeyspace"/>.</summary>
+    /// <summary>Simulates a long command: the keyspace actor processes no message until <see cref="ReleaseKeyspace"/>.</summary>
     public void HoldKeyspace() => _keyspaceHolds++;
 
     public void ReleaseKeyspace()

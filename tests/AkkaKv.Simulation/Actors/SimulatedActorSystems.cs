@@ -71,7 +71,7 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
         }
     }
 
-    /// <summary>Stops the guardian as <see cref="ActorSystem.Terminate"/> does in the end; the steps before that are tasks, and concern remoting.</summary>
+    /// <summary>Stops the guardian actor, which is the last step of <see cref="ActorSystem.Terminate"/>. The earlier steps are skipped, because they run as tasks and only concern remoting.</summary>
     public void Terminate(ActorSystem system, Action terminated)
     {
         Watch(system, terminated);
@@ -128,7 +128,7 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
 
         public override IActorRefProvider Provider => provider;
 
-        /// <summary>Akka logs the end of its own loggers from a thread of the pool, which must not touch the world.</summary>
+        /// <summary>Akka logs its loggers' shutdown from a thread-pool thread, which must not touch the single-threaded simulation.</summary>
         protected override void TellInternal(object message, IActorRef sender)
         {
             if (message is LogEvent logged && !logged.LogClass.IsAssignableTo(typeof(LoggingBus)))

@@ -76,7 +76,7 @@ internal sealed class ContractCheckingArchiveWriter : IArchiveWriter
 
         public StringBuilder Log { get; } = new();
 
-        /// <summary>The chain's base is complete, and the chain has not been ended.</summary>
+        /// <summary>Whether this backup chain (a snapshot and the command log after it) has its complete snapshot and has not been ended.</summary>
         public bool IsOpen { get; set; }
 
         public string ChainId => Facts.Id;

@@ -18,7 +18,7 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : RecorderTest(
         Follow();
         AwaitReply("1", master, "INCR", "counter");
 
-        // The write reaches the recorder between a MARK and the answer to its COMMIT.
+        // The write reaches the backup recorder between its CHECKPOINT MARK and the reply to its CHECKPOINT COMMIT.
         AwaitPoint();
         World.Run(75);
         MoveObstacles.Block(World, [master], Replicas, Topology.DataPort, PacketFate.Dropped);

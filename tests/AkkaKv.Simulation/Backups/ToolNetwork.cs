@@ -7,7 +7,7 @@ using AkkaKv.Simulation.Machines;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>The network of a tool's process, which reaches every cluster of the world.</summary>
+/// <summary>The network of a backup tool's process, which reaches every cluster in the simulation.</summary>
 internal sealed class ToolNetwork(ClusterWorld world, string address, ProcessLifetime life, IWorkers workers) : INetwork
 {
     public void Connect(ConnectRequest request, Action<ConnectResult> done) =>

@@ -39,8 +39,6 @@ internal static class FailoverTimeCheck
         master.Release();
     }
 
-    /// <summary>
-    /// The sentinels free the nodes of a shard that has had no slots for a while, which can happen before the monitoring has seen the successor.
-    /// </summary>
+    /// <summary>Whether the shard was dissolved. The sentinels turn the nodes of a shard without slots into spares after a while, possibly before the new master was observed.</summary>
     private static bool IsDissolved(ClusterWorld world, List<Host> nodes) => nodes.TrueForAll(world.Monitoring.IsSpare);
 }

@@ -19,7 +19,7 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
     private static readonly string[] AtMaster = ["long-commands", "overload"];
     private static readonly string[] InBackground = ["stalled-fsyncs", "move-slots", "save", "rewrite"];
 
-    /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
+    /// <summary>The harmless faults' feature names, by which <c>--with</c> selects simulations.</summary>
     public IEnumerable<string> Features => faults.Select(fault => $"harmless-{fault.Name}");
 
     /// <summary>Draws a round of faults that the master must survive; null if the simulation has none.</summary>

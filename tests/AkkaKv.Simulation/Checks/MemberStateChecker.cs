@@ -141,7 +141,7 @@ internal sealed partial class MemberStateChecker
     {
         public string Name => name;
 
-        /// <summary>The largest offset of the member's present data that it has acknowledged to a master, or vouched for at a start.</summary>
+        /// <summary>The largest replication offset of the member's current data that it has acknowledged to a master, or has reported as intact at startup.</summary>
         public long Confirmed { get; set; }
 
         /// <summary>The confirmed offset before the last start. Log lines arrive late, so the startup line is compared with this value.</summary>

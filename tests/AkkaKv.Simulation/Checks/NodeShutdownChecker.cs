@@ -6,10 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>
-/// With <c>shards = ["*"]</c>, a node that gets SIGTERM waits as long as it reaches a sentinel or a node of another shard, and nodes that get it together do
-/// not leave a shard's slots without a majority. The operator starts such nodes again, so nothing else would show that they went too early.
-/// </summary>
+/// <summary>Checks node shutdown with <c>shards = ["*"]</c>. A node that gets SIGTERM must wait as long as it can reach a sentinel or a node of another shard. Nodes that get SIGTERM together must not leave a shard with slots without a majority. The simulated operator restarts such nodes, so no other check would notice an early exit.</summary>
 internal sealed class NodeShutdownChecker
 {
     /// <summary>Signals within this time count as simultaneous. The manual allows a second.</summary>

@@ -23,10 +23,10 @@ internal sealed class PermanentFaultCheck(Fault fault)
 
     private static readonly string[] Names = ["isolate", "cut-from-peers", "cut-from-sentinels", "firewall", "pause", "suspend", "foreign-directory"];
 
-    /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
+    /// <summary>The permanent fault's feature names, by which <c>--with</c> selects simulations.</summary>
     public IEnumerable<string> Features => ["lasting", $"lasting-{fault.Name}"];
 
-    /// <summary>Draws the permanent fault; null if the world has none.</summary>
+    /// <summary>Picks a random permanent fault; null if the simulation has none.</summary>
     public static PermanentFaultCheck? Draw(ClusterOptions options, SimulationRandom random) => options.HasQuorum && random.Chance(Chance)
         ? new PermanentFaultCheck(random.Pick([.. FaultSchedule.Known.Where(kind => Names.Contains(kind.Name) && kind.Fits(options))]))
         : null;
@@ -69,10 +69,7 @@ internal sealed class PermanentFaultCheck(Fault fault)
         scene.RepairAll();
     }
 
-    /// <summary>
-    /// The master answers the sentinels and reports to them, but their messages do not reach its cluster port. They cannot see that, and no replacement is
-    /// promised.
-    /// </summary>
+    /// <summary>Whether the master's only problem is that the sentinels' lease messages do not reach its cluster port. It still answers and reports to them, so they cannot detect this, and no failover is promised.</summary>
     private static bool OnlyMissesLeases(ClusterWorld world, Host master) => world.SentinelHosts.Any(sentinel =>
         world.Fabric.Check(sentinel.Address, master.Address, Topology.ClusterPort) != PacketFate.Open
         && world.Fabric.Check(master.Address, sentinel.Address, Topology.ClusterPort) == PacketFate.Open

@@ -44,7 +44,7 @@ internal sealed class PlannedFailoverCheck(ClusterWorld world, ConvergenceChecke
             return;
         }
 
-        // The bases of a backup count as full resynchronisations, too.
+        // The snapshots that a backup requests count as full resynchronisations, too.
         var hasNodeAsked = false;
         world.Logged += (_, line) => hasNodeAsked |= world.DataHosts.Any(
             node => line.StartsWith($"Full resync requested by replica {node.Address}:", StringComparison.Ordinal));

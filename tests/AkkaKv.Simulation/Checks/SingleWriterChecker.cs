@@ -102,6 +102,6 @@ internal sealed class SingleWriterChecker
         _takenForDead.Remove(host);
     }
 
-    /// <summary>A stretch of true time in which a node certainly may write.</summary>
+    /// <summary>A period of simulation time in which a node certainly holds its write lease.</summary>
     private readonly record struct LeaseInterval(long FromMs, long UntilMs);
 }

@@ -50,7 +50,7 @@ internal sealed class ZoneSpreadCheck(ClusterWorld world)
         }
     }
 
-    /// <summary>Runs until the shards are spread over the zones. Returns false if the sentinels do not assign this world's nodes by zone.</summary>
+    /// <summary>Runs until the shards are spread over the zones. Returns false if the sentinels do not assign nodes by zone in this simulation.</summary>
     public bool Await()
     {
         if (!Applies)

@@ -99,7 +99,7 @@ internal sealed record ClusterOptions
 
     public bool HasShards => Layout != Layout.OneMaster;
 
-    /// <summary>The feature names by which <c>--with</c> selects worlds, besides the names of their faults.</summary>
+    /// <summary>The cluster's feature names, by which <c>--with</c> selects simulations. Fault names can be used as well.</summary>
     public IEnumerable<string> Features =>
     [
         Layout.ToString(),
@@ -188,7 +188,7 @@ internal sealed record ClusterOptions
         + $"drift {ClockDriftMax}, date error {DateErrorMaxMs} ms, {ClockReadingNs} ns per clock reading, background work within {BackgroundDelayMaxUs} us, "
         + $"{Weather}\n{Workload}";
 
-    /// <summary>Bulk writes are affordable only without an append-only file, and their pace is the network's only if a quorum holds the replies.</summary>
+    /// <summary>Randomly enables rarely used features. Bulk writes need a cluster without an append-only file, to stay cheap, and with a quorum, so that the network's speed limits their rate.</summary>
     private static ClusterOptions DrawRareEvents(ClusterOptions options, SimulationRandom random)
     {
         var hasBulkWriter = random.Chance(0.6)
@@ -222,7 +222,7 @@ internal sealed record ClusterOptions
         Workload = options.Workload with { ModuleKinds = [.. Enum.GetValues<ModuleKind>().Where(_ => random.Chance(0.6))] },
     };
 
-    /// <summary>Queries are cut into slices by time, so most of these worlds have slow machines.</summary>
+    /// <summary>Randomly enables search, mostly together with slow machines, so that queries are split into several time slices.</summary>
     private static ClusterOptions DrawSearch(ClusterOptions options, SimulationRandom random) =>
         !random.Chance(options.HasShards ? 0.4 : 0.15) ? options : options with
         {

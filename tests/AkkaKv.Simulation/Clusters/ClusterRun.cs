@@ -91,7 +91,7 @@ internal sealed class ClusterRun
         return new ClusterOutcome(seed, violation, [.. world.Trace.Lines], world.Counts);
     }
 
-    /// <summary>The features of a seed's world, computed without running it: its layout, workloads and kinds of faults.</summary>
+    /// <summary>The features of a seed's simulation, computed without running it: its layout, workloads and kinds of faults.</summary>
     public static IReadOnlySet<string> FeaturesOf(ulong seed)
     {
         var random = new SimulationRandom(seed);

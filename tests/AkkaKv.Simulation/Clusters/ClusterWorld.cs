@@ -84,7 +84,7 @@ internal sealed class ClusterWorld : IDisposable
 
     public NetworkFabric Fabric { get; }
 
-    /// <summary>The liveness beacons of every simulated process that has ever run.</summary>
+    /// <summary>The liveness beacons of every simulated process that has ever run. A beacon lets other processes on the same kernel see whether its owner is alive.</summary>
     public List<SimulatedBeacons> Beacons { get; } = [];
 
     public SimulatedCluster Membership { get; }
@@ -117,9 +117,7 @@ internal sealed class ClusterWorld : IDisposable
     /// <summary>All clusters that share this one's time, itself included.</summary>
     public IReadOnlyList<ClusterWorld> Sites => _sites;
 
-    /// <summary>
-    /// Adds a cluster with a network of its own, which only tools reach. It shares time, trace and counts, and is disposed with the first one.
-    /// </summary>
+    /// <summary>Adds another cluster on a separate network, which only the backup tools can reach. It shares the first cluster's time, trace and statistics, and is disposed with it.</summary>
     public ClusterWorld AddSite(ClusterOptions options, SimulationRandom random) => new(options, random, TraceLevel.None, _first);
 
     /// <summary>Starts the cluster's processes, in random order.</summary>

@@ -14,7 +14,7 @@ internal sealed record HostPlan(string Name, string Address, RoleSet Roles, int 
     public string DataAddress => $"{Address}:{Topology.DataPort}";
 }
 
-/// <summary>Which machines a world has, and their configuration as a user would write it.</summary>
+/// <summary>The machines of a simulated cluster, and their configuration as a user would write it.</summary>
 internal sealed class Topology
 {
     public const int DataPort = 6379, RouterPort = 6380, SentinelPort = 26379, ClusterPort = 7100;

@@ -77,10 +77,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
         BootId = NewBootId(random);
     }
 
-    /// <summary>
-    /// Calls <paramref name="crash"/> once, inside the last of the next <paramref name="operations"/> calls that have such a <paramref name="point"/>; for 0,
-    /// at once. That call still returns normally. <see cref="Unmount"/> cancels it.
-    /// </summary>
+    /// <summary>Schedules a crash: calls <paramref name="crash"/> once, during the nth next disk call of the kind <paramref name="point"/>, where n is <paramref name="operations"/>; for 0, at once. That disk call still returns normally. <see cref="Unmount"/> cancels the crash.</summary>
     public void CrashAfter(int operations, Action crash, CrashPoint point = CrashPoint.AfterCall)
     {
         (_operationsBeforeCrash, _crash, _crashPoint) = (operations, crash, point);

@@ -12,7 +12,7 @@ internal sealed class EventQueue
     private long _order;
     private int _atThisInstant;
 
-    /// <summary>True time in microseconds; the clocks of the processes differ from it.</summary>
+    /// <summary>The simulation time in microseconds. The clocks of the simulated processes deviate from it.</summary>
     public long NowUs { get; private set; }
 
     public long NowMs => NowUs / 1000;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Simulation.Engine;
 
-/// <summary>The only source of chance in a world: SplitMix64, so that a seed means the same on every machine and runtime.</summary>
+/// <summary>The only source of randomness in a simulation. It uses SplitMix64, so that a seed gives the same numbers on every machine and runtime.</summary>
 internal sealed class SimulationRandom(ulong seed)
 {
     private ulong _state = seed;
@@ -22,7 +22,7 @@ internal sealed class SimulationRandom(ulong seed)
 
     public T Pick<T>(params ReadOnlySpan<T> choices) => choices[(int)Between(0, choices.Length - 1)];
 
-    /// <summary>Creates an independent random stream, so that one more draw in one part of the world does not shift all the others.</summary>
+    /// <summary>Creates an independent random generator, so that an extra random number used in one part of the simulation does not change all other parts.</summary>
     public SimulationRandom Fork() => new(Next());
 
     public byte[] Bytes(int count)

@@ -10,7 +10,7 @@ internal sealed record Fault(string Name, Func<FaultContext, Host, bool> Happen)
     /// <summary>Whether the fault applies to a cluster with these options.</summary>
     public Func<ClusterOptions, bool> Fits { get; init; } = _ => true;
 
-    /// <summary>The minimum probability with which an eligible world draws this fault.</summary>
+    /// <summary>The minimum probability that an eligible simulation includes this fault.</summary>
     public double ChanceMin { get; init; }
 
     /// <summary>Whether the fault starts at the beginning of each round and lasts until all faults are repaired, instead of being drawn for a burst.</summary>

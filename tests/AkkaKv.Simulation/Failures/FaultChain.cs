@@ -2,10 +2,7 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>
-/// Several faults at one host, one after the other: its disk misbehaves, things happen that make it write its files, and then it crashes. A disk's fault
-/// matters only when something is written, and shows only after a restart, so independent faults seldom get that far. When a chain ends, the next one begins.
-/// </summary>
+/// <summary>A sequence of faults at one host: its disk misbehaves, other events make it write its files, and then it crashes. Independent random faults seldom line up like this, but a disk fault only shows after a write and a restart. When one sequence ends, the next begins.</summary>
 internal sealed class FaultChain(FaultContext scene, Host victim, Queue<string> steps)
 {
     public static readonly Fault[] All = [new("disk-chain", (scene, _) => PlanNext(scene)) { ChanceMin = 0.25, LastsAllRound = true }];
@@ -56,7 +53,7 @@ internal sealed class FaultChain(FaultContext scene, Host victim, Queue<string> 
             return;
         }
 
-        // The chain's next fault comes during this one, or after the victim host has recovered. Before the crash the victim should have worked for a while.
+        // The sequence's next fault comes during this one, or after the host has recovered. The host should work for a while before the final crash.
         var isTrouble = Troubles.Contains(name);
         var overlaps = steps.TryPeek(out var next) && (isTrouble || (Troubles.Contains(next) && scene.Random.Chance(0.7)));
         var gapMs = overlaps ? scene.Random.Between(0, 500) : 0;

@@ -16,7 +16,7 @@ internal sealed class FaultContext(ClusterWorld world, SimulationRandom random, 
 
     public LossBudget Budget => budget;
 
-    /// <summary>The names of the faults that this world has drawn.</summary>
+    /// <summary>The names of the faults that were chosen for this simulation.</summary>
     public IReadOnlyList<string> OwnFaults { get; init; } = [];
 
     /// <summary>Draws a fault's duration. Short durations are as likely as long ones, on a logarithmic scale.</summary>
@@ -71,7 +71,7 @@ internal sealed class FaultContext(ClusterWorld world, SimulationRandom random, 
     /// <summary>Causes a fault by name, as part of a compound fault.</summary>
     public bool Cause(string name, Host host) => Cause(FaultSchedule.Known.Single(fault => fault.Name == name), host);
 
-    /// <summary>Repairs a fault after a while, or when the world is healed.</summary>
+    /// <summary>Repairs a fault after a while, or earlier if fault injection ends.</summary>
     public void RepairAfter(long durationMs, Action repair)
     {
         // Wrap the repair action in a new delegate, because the delegates of two repairs may be equal.

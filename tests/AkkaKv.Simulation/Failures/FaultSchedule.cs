@@ -54,7 +54,7 @@ internal sealed class FaultSchedule
 
     public LossBudget Budget { get; }
 
-    /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
+    /// <summary>The chosen faults' feature names, by which <c>--with</c> selects simulations.</summary>
     public IEnumerable<string> Features => _kinds.Select(kind => kind.Name).Append(Budget.IsReckless ? "reckless" : "cautious");
 
     public void Begin()
@@ -76,7 +76,7 @@ internal sealed class FaultSchedule
         _scene.RepairAll();
     }
 
-    /// <summary>Causes one fault, if possible at this host, unless the world is healed.</summary>
+    /// <summary>Injects one fault, preferably at this host, unless fault injection has ended.</summary>
     public void Strike(Host host)
     {
         if (!_isOn || _scene.Pick(_kinds.Where(kind => !kind.LastsAllRound)) is not { } kind)

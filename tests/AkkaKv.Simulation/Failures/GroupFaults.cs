@@ -26,7 +26,7 @@ internal static class GroupFaults
         return hasHappened;
     }
 
-    /// <summary>The loss budget decides whether more than the first node is hit.</summary>
+    /// <summary>Wipes the disks of all but one node of a shard, as far as the simulation's limit on data loss allows.</summary>
     private static bool WipeAllButOne(FaultContext scene, Host host)
     {
         var others = scene.GroupOf(host).Where(other => other != host).ToList();

@@ -89,11 +89,11 @@ internal sealed class LossBudget
         _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node) || AwaitsMember(node)
             || IsLending(MembersAround(node));
 
-    /// <summary>A shard that has lent a replica for a repair of the zones needs all its other members.</summary>
+    /// <summary>Whether a shard has given up a replica while the sentinels spread the shards over zones. It then needs all its other members.</summary>
     private bool IsLending(IReadOnlyList<string> members) =>
         _world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 } && members.Count == _world.Options.NodesPerShard - 1;
 
-    /// <summary>Whether another node of a declared shard has never been admitted to the quorum. It counts no more than one that has lost its files.</summary>
+    /// <summary>Whether another node of a declared shard has never been admitted to the quorum. Like a node that has lost its files, it does not count towards the majority.</summary>
     private bool AwaitsMember(Host node) =>
         _world.Options.Layout == Layout.DeclaredShards
             && _world.DataHosts.Any(other => other != node && other.Plan.Shard == node.Plan.Shard && !_admitted.Contains(other));

@@ -97,7 +97,7 @@ internal static class ProcessFaults
         {
             scene.World.Trace.Note(host.Name, "goes on");
 
-            // Sentinels measure their promises on the monotonic clock, so a suspend only makes them wait longer.
+            // Sentinels time the leases that they grant on the monotonic clock, so suspending their machine only makes them wait longer.
             if (isSuspend && !life.IsOver)
             {
                 host.Hardware.SuspendedNs += life.NowNs - startNs;

@@ -1,4 +1,4 @@
 namespace AkkaKv.Simulation.Links;
 
-/// <summary>An exception that the product does not expect. A scripted test asks for it, so logging it does not fail the world.</summary>
+/// <summary>An unexpected exception that a scripted test injects into the product. Logging it does not fail the simulation.</summary>
 internal sealed class InjectedDefect() : Exception("a defect that the test has injected");

@@ -16,7 +16,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
     /// <summary>Chooses the sockets that throw an <see cref="InjectedDefect"/>.</summary>
     public Func<TcpEnd, bool> IsDefective { get; set; } = _ => false;
 
-    /// <summary>Mostly true during a socket event, so that all cases occur: batches that are gathered, that end a round, and that come alone.</summary>
+    /// <summary>Whether the socket thread has more events in its current poll. Usually true during a socket event, so that output is sometimes batched with later output, sometimes ends a batch, and is sometimes sent alone.</summary>
     public bool HasEventsLeft => life.IsInSocketEvent && ++_eventQuestions % 6 > 1;
 
     public void Connect(ConnectRequest request, Action<ConnectResult> done)
@@ -59,7 +59,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
 
     public void IsOwnHost(string other, Action<bool> done) => workers.Run(() => done(other == host));
 
-    /// <summary>The socket thread's round may handle other events for a moment before it ends.</summary>
+    /// <summary>The socket thread may handle other events for a moment before it finishes its current poll.</summary>
     public bool TryAtEndOfRound(Action action)
     {
         if (life.IsInSocketEvent)

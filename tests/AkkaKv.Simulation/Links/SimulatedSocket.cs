@@ -39,7 +39,7 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
 
     internal override void HoldOutputUntilClosed()
     {
-        // Not simulated: holding the output only saves a client one retry.
+        // Holding the output until the socket closes is not simulated, because it only saves a client one retry.
     }
 
     internal override void Shutdown() => end.Close();
@@ -101,7 +101,7 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
 
         public override void Stop()
         {
-            // Closing the socket ends its events.
+            // Nothing to do: a closed socket raises no more events.
         }
 
         private static byte[] Gather(OutputBuffer output, int count)

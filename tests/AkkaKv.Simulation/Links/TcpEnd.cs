@@ -120,7 +120,7 @@ internal sealed class TcpEnd
         }
     }
 
-    /// <summary>Only probes for a peer that has vanished are simulated.</summary>
+    /// <summary>Enables TCP keepalive. Probes are only simulated when the peer's machine has lost power.</summary>
     public void SetKeepalive(long periodUs)
     {
         _keepaliveUs = periodUs;

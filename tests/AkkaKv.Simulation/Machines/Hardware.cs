@@ -12,7 +12,7 @@ internal sealed class Hardware
     /// <summary>The reading of the machine's monotonic clocks when the simulation starts.</summary>
     public long UptimeMs { get; init; }
 
-    /// <summary>Hosts with the same number see each other's beacons, as containers with one network do. They share nothing else.</summary>
+    /// <summary>Identifies the host's kernel. Processes on the same kernel can see whether each other are alive, like containers that share a network. They share nothing else.</summary>
     public long Kernel { get; set; }
 
     /// <summary>How far the machine's wall clock is off, in milliseconds.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Machines;
 
-/// <summary>The background work of one process. Each piece runs whole, after a random delay.</summary>
+/// <summary>The background work of one simulated process. Each work item runs without interruption, after a random delay.</summary>
 internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, SimulatedClock clock, SimulationRandom random) : IWorkers
 {
     private const long PoolDelayMaxUs = 100;

@@ -51,7 +51,7 @@ internal sealed class MoveMemoryChecker(ClusterWorld world)
         }
     }
 
-    /// <summary>Only keys that have existed all along count: the slots may have been empty, and so have fitted, when the source checked.</summary>
+    /// <summary>Detects keys that are copied to a full target. Only keys that have always existed count, because the slots may have been empty when the source checked the target's free memory.</summary>
     private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
     {
         if (end.Port == Topology.DataPort)

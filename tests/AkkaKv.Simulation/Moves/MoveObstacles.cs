@@ -21,7 +21,7 @@ internal static class MoveObstacles
         new("little-memory", (scene, _) => LimitMemory(scene)) { ChanceMin = 0.2, LastsAllRound = true },
         new("no-import-rights", (scene, _) => ForAWhile(scene, RevokeRights)) { Fits = options => options.Shards > 1, LastsAllRound = true },
 
-        // When the sentinels assign the shards, the cluster cannot settle without moves.
+        // Only for declared shards: if the sentinels assign the shards, the cluster cannot become stable while this firewall blocks slot moves.
         new("firewall-between-shards", (scene, _) => SeparateShards(scene))
         {
             Fits = options => options is { Layout: Layout.DeclaredShards, Shards: > 1, SentinelsShareHosts: false },
@@ -57,7 +57,7 @@ internal static class MoveObstacles
         return true;
     }
 
-    /// <summary>Masters run short of memory at some time, and targets when an import is about to fill it.</summary>
+    /// <summary>Lowers the memory limit of masters at random times, and of a slot move's target just before it receives the keys.</summary>
     private static bool LimitMemory(FaultContext scene) =>
         ForAWhile(scene, LimitMemory)
             && MoveFaults.DuringMoves(scene, state => state == WatchedMove.Connecting ? 0.4 : 0, (_, _, target) => LimitMemory(scene, target));

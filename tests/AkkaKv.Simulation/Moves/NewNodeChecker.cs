@@ -3,10 +3,7 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>
-/// A new shard serves no client before it has the cluster's users. An operator creates a user through a router, and a client tries each new node from its
-/// start. Users are kept in memory, so the cluster is known to have this one only until a data node ends.
-/// </summary>
+/// <summary>Checks that a new shard serves no client before it has the cluster's ACL users. An operator creates a user through a router, and a client probes each new node from its start. Users are only kept in memory, so the check applies only until a data node exits.</summary>
 internal sealed class NewNodeChecker
 {
     private const string User = "application";

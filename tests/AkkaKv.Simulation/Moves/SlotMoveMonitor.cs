@@ -93,7 +93,7 @@ internal sealed class SlotMoveMonitor
         var byId = reports.Reverse().Select(report => (Id: Field(report, "name").Text, Report: report)).ToList();
         _active.RemoveAll(move => move.Source == source && !byId.Exists(listed => listed.Id == move.Id));
 
-        // A fault that follows one report may end the source, which then forgets the others.
+        // A fault triggered by one move's status may kill the source, which then forgets its other moves.
         var process = source.Process;
         foreach (var (id, report) in byId.TakeWhile(_ => source.Process == process))
         {

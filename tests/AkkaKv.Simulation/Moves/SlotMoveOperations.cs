@@ -31,7 +31,7 @@ internal static class SlotMoveOperations
         return true;
     }
 
-    /// <summary>Orders one move after the other, and evacuates a master that is in trouble without waiting for its turn.</summary>
+    /// <summary>Starts one slot move after another. A master that cannot serve is asked to give slots away at once, even while other moves run.</summary>
     private static bool KeepMoving(FaultContext scene, Host host)
     {
         var world = scene.World;
@@ -95,7 +95,7 @@ internal static class SlotMoveOperations
         {
             link.Close();
 
-            // A move that reconnects after it has copied keys reports a message.
+            // An empty message shows that the slot move has copied nothing yet; one that reconnects after copying keys has a message.
             if (replies is [{ IsError: false }, { IsError: false }, { Items: [var newest, ..] }]
                 && SlotMoveMonitor.Field(newest, "slot_ranges").Text == $"{slot}-{slot}"
                 && SlotMoveMonitor.Field(newest, "state").Text == WatchedMove.Connecting && SlotMoveMonitor.Field(newest, "message").Text == "")

@@ -30,7 +30,7 @@ internal sealed class WatchedMove(string id, Host source, IReadOnlyList<SlotRang
     /// <summary>The bytes that the source has buffered for the target and not sent yet.</summary>
     public long BytesLeft { get; set; }
 
-    /// <summary>The true time at which the query for this status was sent.</summary>
+    /// <summary>The simulation time at which the query for this move's status was sent.</summary>
     public long AskedAtMs { get; set; }
 
     public bool IsOver => IsFinal(State);

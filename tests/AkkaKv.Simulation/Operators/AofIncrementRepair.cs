@@ -7,13 +7,10 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>
-/// Without <c>appendfsync always</c>, a loss of power can leave a hole before the last block of an increment, which a node cannot tell from damage. Without a
-/// quorum it then exits, and the manual tells the operator to truncate the increment at the offset that the node names.
-/// </summary>
+/// <summary>Truncates a damaged incremental AOF file at the offset that the node reports, as the manual tells operators to. Without <c>appendfsync always</c>, a power cut can leave a hole before the file's last block. A node cannot tell that from damage, and exits if it has no quorum.</summary>
 internal static partial class AofIncrementRepair
 {
-    /// <summary>Repairs the nodes of a world without a quorum. Returns whether any needed it.</summary>
+    /// <summary>Repairs the nodes of a simulated cluster without a quorum. Returns whether any needed it.</summary>
     public static bool TryRun(ClusterWorld world)
     {
         if (world.Options is { HasQuorum: true } or { AppendFsync: "always" })
@@ -24,7 +21,7 @@ internal static partial class AofIncrementRepair
         return world.DataHosts.Count(node => node is { IsServing: false, FailedStarts: > 2 } && TryTruncate(world, node)) > 0;
     }
 
-    /// <summary>If a node has named an offset in its last increment, truncates that and deletes <c>quorum.json</c>, as its log says.</summary>
+    /// <summary>If a node has reported a damaged offset in its last incremental AOF file, truncates the file there and deletes <c>quorum.json</c>, as the node's log advises.</summary>
     public static bool TryTruncate(ClusterWorld world, Host node)
     {
         if (Damage().Match(node.StartError) is not { Success: true, Groups: var damage })

@@ -24,7 +24,7 @@ internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker conver
         var endMs = world.Queue.NowMs + timeoutMs;
         do
         {
-            // A node whose files are damaged exits until it has evidence of a complete copy, so it is emptied unless it can be repaired.
+            // A node with damaged files keeps exiting until it learns that another member has all data. So wipe it, unless its files can be repaired.
             foreach (var node in world.DataHosts.Where(node => node is { IsServing: false, FailedStarts: > 2 }))
             {
                 if (!AofIncrementRepair.TryTruncate(world, node))

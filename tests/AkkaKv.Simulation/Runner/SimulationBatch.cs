@@ -5,7 +5,7 @@ using TraceLevel = AkkaKv.Simulation.Engine.TraceLevel;
 
 namespace AkkaKv.Simulation.Runner;
 
-/// <summary>Which worlds a <see cref="SimulationBatch"/> runs.</summary>
+/// <summary>Which simulations a <see cref="SimulationBatch"/> runs.</summary>
 internal sealed record SimulationBatchPlan
 {
     public ulong From { get; init; } = 1;
@@ -24,7 +24,7 @@ internal sealed record SimulationBatchPlan
     public IReadOnlyList<string>? Faults { get; init; }
 }
 
-/// <summary>Runs many worlds, several at a time. Now and then one runs twice, and must give the same trace.</summary>
+/// <summary>Runs many simulations, several at a time. Some are run twice, and must give the same trace.</summary>
 internal sealed class SimulationBatch(SimulationBatchPlan plan, TextWriter output)
 {
     private const ulong TwiceEvery = 25;

@@ -2,13 +2,13 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Runner;
 
-/// <summary>Chooses seeds by what their worlds have. It changes no world, so a seed that it finds fails without it, too.</summary>
+/// <summary>Selects seeds by the features of their simulations. The filter does not change a simulation, so a failing seed also fails without it.</summary>
 /// <param name="text">A filter on features, such as <c>shards,drain/move-slots</c>: all terms must hold, and a slash separates alternatives.</param>
 internal sealed class WorldFilter(string text)
 {
     private const ulong SkippedMax = 200_000;
 
-    /// <summary>The number of worlds sampled. A feature name that none of them has is taken as misspelt.</summary>
+    /// <summary>The number of seeds sampled for their features. A feature name that none of them has is taken as misspelt.</summary>
     private const ulong SampleSize = 2_000;
 
     private readonly string[][] _terms = [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(term => term.Split('/'))];
@@ -24,7 +24,7 @@ internal sealed class WorldFilter(string text)
         return words;
     }
 
-    /// <summary>Returns a word that is no feature of any sampled world, or null.</summary>
+    /// <summary>Returns a word of the filter that is not a feature of any sampled seed, or null.</summary>
     public string? FindUnknownWord()
     {
         var unseen = _terms.SelectMany(term => term).ToList();

@@ -24,7 +24,7 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
         // Slot 16383 has no keys, so nothing but the source's own check is written to the target.
         Assert.Equal("OK", Ask(second, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "16383", "16383", "NODE", firstId));
 
-        // A move is accepted while the master still hopes to serve, and waits.
+        // While the master is still waiting for its quorum, it accepts a slot move and delays it.
         AwaitReply("does not serve", first, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", secondId);
         Assert.Contains("does not serve", Ask(first, "CLUSTER", "LEAVE", "ON"));
         Assert.DoesNotContain(Call(first, "CLUSTER", "GETSLOTMIGRATIONS").Items, move => Field(move, "state") == "success");

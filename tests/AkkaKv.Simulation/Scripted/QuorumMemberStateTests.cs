@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A data node counts in its quorum only for what its own files have.</summary>
+/// <summary>A data node counts towards its quorum's majority only for the writes that its own files contain.</summary>
 public sealed class QuorumMemberStateTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]

@@ -75,7 +75,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
         var (client, replicas, replies) = (Connect(Router), Replicas, new List<string?>());
         Assert.Equal("PONG", Ask(client, "PING"));
 
-        // A script takes the client's own connection, as MULTI does.
+        // The router sends a script over the client's dedicated connection to the master, as it does MULTI.
         Pause(replicas);
         client.Send([["EVAL", "return redis.call('SET', 'key', 1)", "0"], ["MULTI"]], 30_000,
             (all, _) => replies.AddRange(all.Select(reply => reply?.Text.Split(' ')[0])));

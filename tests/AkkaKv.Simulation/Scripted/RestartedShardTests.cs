@@ -35,7 +35,7 @@ public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest
         Assert.Equal("OK", Ask(Node(2), "CONFIG", "SET", "requirepass", "secret"));
         World.Run(1_000);
 
-        // The router assigns clients their home shards in turn.
+        // Try several clients, because the router picks the shard for each client's keyless commands round-robin.
         for (var client = 0; client < 4; client++)
         {
             Assert.NotEqual("protected", Ask(Router, "GET", "key"));

@@ -37,7 +37,7 @@ public sealed class RouterSessionRegressionTests(ITestOutputHelper output) : Ses
 
     private void Play(ClusterOptions cluster, params string[] turns) => Compare(cluster, Disturbance.None, _ => { }, [1], (_, _) => SessionStep.Parse(turns));
 
-    /// <summary>Repeats a session's last two turns for long enough that cluster disturbances fall between them.</summary>
+    /// <summary>Repeats a session's last two pipelines for long enough that cluster disturbances fall between them.</summary>
     private void PlayAgainAndAgain(ClusterOptions cluster, Disturbance disturbance, Action<ClusterDisturbances> begin, params string[] turns) =>
         Compare(cluster, disturbance, begin, [1], (_, _) => SessionStep.Parse([.. turns, .. Enumerable.Repeat(turns[^2..], 600).SelectMany(last => last)]));
 }

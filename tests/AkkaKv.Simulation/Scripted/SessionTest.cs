@@ -8,9 +8,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>
-/// A test that plays the same sessions at a router and at a single node in a world of its own, and expects no difference but the documented ones.
-/// </summary>
+/// <summary>A test that runs the same client sessions against a router and against a separately simulated single node, and expects only the documented differences.</summary>
 public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(output)
 {
     private protected static readonly ClusterOptions OneMaster = new() { AppendFsync = null };
@@ -82,7 +80,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
 
     private (SessionDifference? Difference, List<SessionStep> Played, int Requests) Play(ClusterWorld single, SessionOptions options, List<SessionStep> steps)
     {
-        // Expiry times are compared, so both worlds need about the same time of day.
+        // Expiry times are compared, so both simulations need about the same time of day.
         single.Run(Math.Max(0, World.Queue.NowMs - single.Queue.NowMs));
         var run = new SessionRun(
             new SimulatedServer(single, single.DataHosts.Single(), Topology.DataPort), new SimulatedServer(World, Router, Topology.RouterPort), options);

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>The clients of two routers are the clients of one server.</summary>
+/// <summary>Clients of two different routers see each other as if they were connected to one server.</summary>
 public sealed class SeveralRoutersTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     /// <summary>With two shards, each shard owns one of these keys.</summary>

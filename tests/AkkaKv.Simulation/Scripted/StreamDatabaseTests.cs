@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A replica that continues in the middle of a stream must know which database that has selected.</summary>
+/// <summary>A replica that resumes in the middle of the replication stream must know which database the stream last selected.</summary>
 public sealed class StreamDatabaseTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]

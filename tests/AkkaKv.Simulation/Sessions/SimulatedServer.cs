@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Sessions;
 
-/// <summary>A port of a simulated host, as sessions use it. Its world runs only while a session waits for it.</summary>
+/// <summary>A simulated host's port, as a server for differential test sessions. The simulation advances only while a session waits for the server.</summary>
 internal sealed class SimulatedServer(ClusterWorld world, Host host, int port) : ISessionServer
 {
     private const long PatienceUs = 30_000_000;

@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Tests;
 [Trait("Suite", "Seeds")]
 public sealed class ClusterTests
 {
-    /// <summary>Seeds that have failed. A change of the code can change their worlds, so each fault of the product also has a test of its own.</summary>
+    /// <summary>Seeds that once failed. Code changes can alter what a seed simulates, so each bug found also has its own test.</summary>
     public static TheoryData<ulong> FormerFailures =>
     [
         .. PinnedSeeds.WithoutTools, 3000054, 3000168, 3003003, 3030013, 3030245, 5000135, 6000242, 6000285, 8000352, 8000377, 9000615,

@@ -20,8 +20,8 @@ internal enum RequestOutcome
 /// <param name="Outcome">Whether the request was executed, was refused, or has an unknown outcome.</param>
 /// <param name="Reply">The server's reply; null if none came.</param>
 /// <param name="Server">The address of the server that the request was sent to.</param>
-/// <param name="SentMs">The true time at which the request was sent.</param>
-/// <param name="EndedMs">The true time of the reply, or at which the client gave up.</param>
+/// <param name="SentMs">The simulation time at which the request was sent.</param>
+/// <param name="EndedMs">The simulation time at which the reply arrived or the client gave up.</param>
 internal sealed record RequestResult(Request Request, RequestOutcome Outcome, RespValue? Reply, string Server, long SentMs, long EndedMs)
 {
     /// <summary>The reply to a request that was executed and cannot fail by itself.</summary>

@@ -5,9 +5,7 @@ using AkkaKv.Simulation.Workloads.Search;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>
-/// The clients of a world and the checkers of what they see. A broken promise is thrown as an <see cref="InvariantViolation"/> from an event.
-/// </summary>
+/// <summary>The clients of a simulation and the checkers of their replies. A broken guarantee is thrown as an <see cref="InvariantViolation"/> from a simulation event.</summary>
 internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, SimulationRandom random, Trace trace)
     : IDisposable
 {
@@ -27,15 +25,13 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     /// <summary>The number of writes whose outcome is unknown.</summary>
     public long Unknown => _context.Unknown;
 
-    /// <summary>
-    /// The acknowledged writes that did not fail. The reference answers a wrong command with the same error, so only this shows that a type was used.
-    /// </summary>
+    /// <summary>The number of successful writes for each module type. The reference engine answers an invalid command with the same error, so only these counts show that a type was really exercised.</summary>
     public IReadOnlyDictionary<ModuleKind, long> ModuleWrites => _moduleWrites;
 
     /// <summary>The number of search queries whose results were compared with a scan. Failed queries do not count.</summary>
     public long ComparedSearches => _searched.Sum(documents => documents.Compared);
 
-    /// <summary>The true time of the last acknowledged write.</summary>
+    /// <summary>The simulation time of the last acknowledged write.</summary>
     public long LastAcknowledgedMs => _context.LastAcknowledgedMs;
 
     /// <summary>The groups of keys that are no longer checked, because they had too many possible states.</summary>

@@ -2,7 +2,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>State shared by all clients of a world.</summary>
+/// <summary>State shared by all clients of a simulation.</summary>
 internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, Trace trace)
 {
     /// <summary>The prefix of all workload keys. Other keys are not checked.</summary>
@@ -38,7 +38,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
 
     public long LastAcknowledgedMs { get; private set; }
 
-    /// <summary>By this true time all short TTLs have ended at every node.</summary>
+    /// <summary>The simulation time by which all short TTLs have ended at every node.</summary>
     public long ExpiriesEndMs { get; private set; }
 
     /// <summary>The most by which two nodes disagree about a deadline, with a margin for rounding.</summary>
@@ -49,7 +49,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
     /// <summary>A hash tag that no other key has.</summary>
     public string NewTag() => $"{KeyPrefix}{NextNumber()}}}";
 
-    /// <summary>A Unix time that no world reaches, and that differs from all others.</summary>
+    /// <summary>Returns a unique expiry time, as Unix time, that no simulation reaches.</summary>
     public string NewDistantDeadline() => $"{Target.UnixStartMs + (30 * DayMs) + NextNumber()}";
 
     public ClientLink NewLink((string Host, int Port) address) => new(network, Queue, address.Host, address.Port);
@@ -58,7 +58,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
 
     public void EndLoss() => _lossAllowedUntilMs = Math.Min(_lossAllowedUntilMs, Queue.NowMs);
 
-    /// <summary>Whether a state that a key had at this true time or later may have been lost by now.</summary>
+    /// <summary>Whether a state that a key had at this simulation time or later may have been lost by now.</summary>
     public bool MayHaveLostSince(long timeMs) => !Target.KeepsAcknowledgedWrites || timeMs <= _lossAllowedUntilMs;
 
     public void NoteShortTtl(RequestResult write, long ttlMs) =>
@@ -76,7 +76,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
         }
     }
 
-    /// <summary>Runs one turn after the other until the workload stops. A turn calls its argument when it is over.</summary>
+    /// <summary>Repeats a client step until the workload stops. Each step calls its callback argument when it is done.</summary>
     public void Repeat(Func<long> pauseMs, Action<Action> turn) => Queue.AfterMs(pauseMs(), () =>
     {
         if (IsStopped)
@@ -92,7 +92,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
         });
     });
 
-    /// <summary>Repeats turns in bursts, so that a fault often finds a request in flight.</summary>
+    /// <summary>Repeats a client step in bursts, so that a fault often finds a request in flight.</summary>
     public void Repeat(SimulationRandom random, long meanPauseMs, Action<Action> turn) =>
         Repeat(() => random.Chance(0.5) ? random.Between(0, 2) : random.Between(1, 4 * meanPauseMs), turn);
 }

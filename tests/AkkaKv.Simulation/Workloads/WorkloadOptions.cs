@@ -38,10 +38,7 @@ internal enum WorkloadKind
     UndeclaredKeys,
 }
 
-/// <summary>
-/// The clients of the types that Redis has as modules. They are drawn apart from <see cref="WorkloadKind"/>, where a new member would change every seed's
-/// world.
-/// </summary>
+/// <summary>The workloads for data types that Redis provides as modules. They are separate from <see cref="WorkloadKind"/>, because a new member there would change every seed's simulation.</summary>
 internal enum ModuleKind
 {
     SmallJson,
@@ -56,7 +53,7 @@ internal enum ModuleKind
     VectorSet,
 }
 
-/// <summary>Which clients a world has, and how busy they are.</summary>
+/// <summary>Which clients a simulation has, and how busy they are.</summary>
 internal sealed record WorkloadOptions
 {
     public IReadOnlyList<WorkloadKind> Kinds { get; init; } = Enum.GetValues<WorkloadKind>();
@@ -73,7 +70,7 @@ internal sealed record WorkloadOptions
     /// <summary>The share of the clients that talk to data nodes instead of a router.</summary>
     public double DirectShare { get; init; } = 0.3;
 
-    /// <summary>The share of a sequential client's turns that are pipelines.</summary>
+    /// <summary>The share of a sequential client's steps that are pipelines.</summary>
     public double PipelineShare { get; init; } = 0.2;
 
     /// <summary>The longest that a client waits for a reply; each draws its own timeout.</summary>
@@ -91,7 +88,7 @@ internal sealed record WorkloadOptions
     /// <summary>The Redis version whose replies all nodes and the reference engine imitate.</summary>
     public RedisVersion RedisVersion { get; init; }
 
-    /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
+    /// <summary>The workload's feature names, by which <c>--with</c> selects simulations.</summary>
     public IEnumerable<string> Features =>
     [
         .. Kinds.Select(kind => kind.ToString()),
@@ -111,7 +108,7 @@ internal sealed record WorkloadOptions
     {
         var share = random.Pick(0.15, 0.3, 0.6);
 
-        // Every world has a frequent writer, and keys that no client touches during faults.
+        // Every simulation has a frequent writer, and keys that no client touches during faults.
         WorkloadKind[] always = [random.Pick(WorkloadKind.Strings, WorkloadKind.Lists, WorkloadKind.Transactions), WorkloadKind.ColdKeys];
         return new WorkloadOptions
         {

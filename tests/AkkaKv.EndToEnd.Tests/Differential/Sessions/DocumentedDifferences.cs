@@ -17,10 +17,7 @@ internal enum RequestTreatment
     LeftOut,
 }
 
-/// <summary>
-/// The rows of docs/compatibility.md that decide, for one connection, which requests the router answers otherwise than a single server.
-/// It learns the connection's state from the single server's replies, so that any part of a session is a valid session.
-/// </summary>
+/// <summary>Decides, for one connection, which requests the router may answer differently from a single server according to docs/compatibility.md. The connection's state is derived from the single server's replies, so a session stays valid when steps are removed.</summary>
 internal sealed class DocumentedDifferences(SessionOptions options)
 {
     private static readonly string[] Split = ["MGET", "MSET", "DEL", "UNLINK", "EXISTS", "TOUCH", "SSUBSCRIBE", "SUNSUBSCRIBE"];
@@ -145,7 +142,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         // Redis notifies a NOLOOP client of its own scripts' writes.
         { Group: CommandGroup.Scripting, Parent: null } => _ignoresOwnBroadcasts,
 
-        // Redis 7.0 crashes when a subscriber takes its own channels away, and does not check the right to the key of a PFMERGE without sources.
+        // Redis 7.0 crashes when a subscriber revokes its own channel permissions, and skips the key permission check for a PFMERGE without sources.
         { FullName: "acl|setuser" } => _hasSubscribed,
         { Name: "pfmerge" } => request.Arguments.Length == 2,
 

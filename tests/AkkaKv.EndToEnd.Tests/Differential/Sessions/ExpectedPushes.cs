@@ -2,11 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>
-/// The messages and invalidations that the single server has sent on one connection, and the router has yet to send. Messages of one channel
-/// keep their order. A key is invalidated at least once in each turn in which the single server did so, and never more often in all: a
-/// server joins the invalidations of one pipeline.
-/// </summary>
+/// <summary>The pub/sub messages and cache invalidations that the single server has sent on one connection, and that the router must still send. Messages of one channel keep their order. The router must invalidate a key at least once for each pipeline in which the single server did, and no more often in total, because a server may merge the invalidations of one pipeline.</summary>
 internal sealed class ExpectedPushes(SessionOptions options)
 {
     private const string AllKeys = "all keys";
@@ -16,7 +12,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
     private readonly Dictionary<string, int> _allowed = [];
     private readonly HashSet<string> _due = [];
 
-    /// <summary>After the router has invalidated everything by itself, it owes no invalidation for what was read before.</summary>
+    /// <summary>The keys invalidated since the router last invalidated the client's whole cache on its own. Keys read before that need no further invalidation.</summary>
     private HashSet<string>? _invalidatedSinceFlush;
 
     /// <summary>An expected push that the router has not sent yet; null if none is missing.</summary>
@@ -64,8 +60,8 @@ internal sealed class ExpectedPushes(SessionOptions options)
         return keys.All(key => (_allowed[key] = _allowed.GetValueOrDefault(key) - 1) >= 0);
     }
 
-    /// <summary>Called when the single server has finished a turn.</summary>
-    /// <param name="invalidationsMayBeLost">Whether the turn may end the tracking before a server gets to send them.</param>
+    /// <summary>Called when the single server has finished one pipeline of the session.</summary>
+    /// <param name="invalidationsMayBeLost">Whether the pipeline may turn client tracking off before the invalidations are sent.</param>
     public void EndTurn(bool invalidationsMayBeLost) => _due.RemoveWhere(key => _invalidatedSinceFlush?.Add(key) == true || invalidationsMayBeLost);
 
     private static string[]? InvalidatedKeys(RespValue push) =>

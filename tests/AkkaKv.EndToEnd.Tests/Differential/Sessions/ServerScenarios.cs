@@ -55,7 +55,7 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionOptions options)
             ? pool.Pick<string>(RefusedWithShards)
             : pool.Pick<string>(Orders);
 
-        // SWAPDB gets its own turn, because it can unblock another client.
+        // SWAPDB is sent in a pipeline of its own, because it can unblock another client.
         yield return Of(line) with { IsAlone = line.StartsWith("SWAPDB", StringComparison.Ordinal) };
     }
 

@@ -1,9 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>
-/// Draws a session of several clients. Each client goes through scenarios, such as a transaction or a login, whose steps are cut into
-/// pipelines anywhere and interleaved with those of the others. A seed leaves out some kinds of scenarios, so that the rest meet often.
-/// </summary>
+/// <summary>Generates a random session of several clients. Each client runs scenarios, such as a transaction or a login, whose steps are split into pipelines at random and interleaved with other clients' steps. Each seed omits some kinds of scenario, so that the remaining kinds interact often.</summary>
 internal static class SessionGenerator
 {
     public const int Clients = 4;

@@ -1,9 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>
-/// Plays one session at a single server and at a router. The single server gets each turn first, request by request, which shows each request's effect on every
-/// connection. The router then gets the turn as one pipeline, and must have the same effects.
-/// </summary>
+/// <summary>Runs one session against a single server and against a router. Each pipeline first goes to the single server request by request, which shows each request's effect on every connection. The router then gets the whole pipeline at once, and must produce the same effects.</summary>
 internal sealed class SessionRun(ISessionServer singleServer, ISessionServer routerServer, SessionOptions options) : IDisposable
 {
     /// <summary>Broadcast invalidations leave at the end of a pipeline, and these commands decide whether they still reach a connection.</summary>
@@ -58,13 +55,13 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         {
             _clients[number] = client = new SessionClient(number, _single, _router, options);
 
-            // From here on the single server reads this connection as promptly as the observer's.
+            // After this first round trip, the single server reads the client's connection as promptly as the test's control connection.
             client.AtSingle.Ask([Request.Of("PING")]);
         }
 
         if (client.IsBlocked)
         {
-            // Further requests would race with those of the client that ends the wait.
+            // Send nothing more on a blocked connection: further requests would race with those of the client that unblocks it.
             (drawn, ending) = ([], ending == ConnectionEnding.ProtocolError ? ConnectionEnding.None : ending);
         }
 
@@ -109,7 +106,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
     {
         List<Request> sent = [];
 
-        // An id returned in this turn is not yet known when the router's pipeline is written.
+        // Fill in client ids first: an id that this pipeline returns is not yet known when the pipeline is sent to the router.
         foreach ((Request request, Request filled) in drawn.Select(request => (request, _single.Ids.Fill(request))).ToList())
         {
             RequestTreatment treatment = client.Rules.Judge(request);
@@ -147,7 +144,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
 
             if (options.HasShards && reply?.Text.StartsWith("-NOPERM", StringComparison.Ordinal) == true && request.Name is "MGET" or "EXISTS" or "TOUCH")
             {
-                // The shards whose keys the user may read have tracked them.
+                // Allow extra invalidations: the shards whose keys the user may read have started tracking those keys.
                 _clients.Values.ToList().ForEach(other => Array.ForEach(request.Arguments, other.Pushes.Allow));
             }
         }

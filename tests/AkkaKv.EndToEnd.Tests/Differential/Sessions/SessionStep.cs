@@ -20,13 +20,13 @@ internal enum ConnectionEnding
 /// <param name="Ending">What the client does with its connection after the requests.</param>
 internal sealed record SessionStep(IReadOnlyList<Request> Requests, ConnectionEnding Ending = ConnectionEnding.None)
 {
-    /// <summary>The step's turn number. Steps of one turn form one pipeline, and the next turn begins when all their effects are complete.</summary>
+    /// <summary>The number of the pipeline ("turn") that the step belongs to. The next pipeline is sent only when all effects of this one are complete.</summary>
     public int Turn { get; init; }
 
     /// <summary>The number of the client that sends the step's requests. It connects if it has no connection.</summary>
     public int Client { get; init; }
 
-    /// <summary>Whether the step needs a turn of its own, because a real Redis would race with the requests around it.</summary>
+    /// <summary>Whether the step needs a pipeline of its own, because in a real Redis it would race with the requests around it.</summary>
     public bool IsAlone { get; init; }
 
     /// <summary>A step of requests whose arguments are divided by blanks.</summary>
@@ -34,11 +34,11 @@ internal sealed record SessionStep(IReadOnlyList<Request> Requests, ConnectionEn
 
     public static SessionStep Alone(params string[] lines) => Of(lines) with { IsAlone = true };
 
-    /// <summary>Reads turns such as <c>0: MULTI | GET key</c>, whose arguments have no blanks.</summary>
+    /// <summary>Parses pipelines such as <c>0: MULTI | GET key</c>: a client number, then requests whose arguments contain no spaces.</summary>
     public static List<SessionStep> Parse(params string[] turns) =>
         [.. turns.Select((turn, number) => Of(turn[3..].Split(" | ")) with { Turn = number, Client = turn[0] - '0' })];
 
-    /// <summary>One line for each turn: the client, and its pipeline as it can be typed into redis-cli.</summary>
+    /// <summary>Formats one line per pipeline: the client's number, and the requests as they can be typed into redis-cli.</summary>
     public static string Print(IEnumerable<SessionStep> steps) => string.Join('\n', steps.GroupBy(step => step.Turn).Select(turn =>
         $"  {turn.First().Client}: "
             + $"{string.Join(" | ",

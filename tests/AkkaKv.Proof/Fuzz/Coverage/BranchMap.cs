@@ -13,7 +13,7 @@ internal sealed unsafe class BranchMap
 
     private readonly byte* _taken = (byte*)NativeMemory.AllocZeroed(Size);
 
-    /// <summary>For each branch a bit for 1, 2 to 3, 4 to 7, … times in one input.</summary>
+    /// <summary>For each branch, a bit mask of the hit counts seen so far in a single input: 1, 2 to 3, 4 to 7, and so on.</summary>
     private readonly byte[] _seen = new byte[Size];
 
     private BranchMap()
@@ -39,7 +39,7 @@ internal sealed unsafe class BranchMap
     /// <summary>Resets the branch counters before a new input is run.</summary>
     public void Clear() => new Span<byte>(_taken, Size).Clear();
 
-    /// <summary>Whether the input took a branch that none did before, or one more often.</summary>
+    /// <summary>Whether the last fuzz input took a new branch, or took a known branch a new number of times.</summary>
     public bool TakeNewCoverage()
     {
         var isNew = false;

@@ -2,7 +2,7 @@ using SharpFuzz;
 
 namespace AkkaKv.Proof.Fuzz.Coverage;
 
-/// <summary>A copy of this program whose assemblies note each branch that they take. Only what parses is changed: all else runs as fast as ever.</summary>
+/// <summary>A copy of this program that is instrumented to record branch coverage. Only the parsing code is instrumented, so the rest runs at full speed.</summary>
 internal sealed class InstrumentedCopy : IDisposable
 {
     private static readonly string[] Instrumented =

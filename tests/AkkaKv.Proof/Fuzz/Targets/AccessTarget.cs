@@ -4,7 +4,7 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Rules of users, as ACL SETUSER and files of users have them. A user who was accepted is described by rules that make the same user again.</summary>
+/// <summary>Fuzzes ACL rules, as in ACL SETUSER and ACL files. If the rules are accepted, the user's description must recreate the same user.</summary>
 internal sealed class AccessTarget : IFuzzTarget
 {
     public const string TargetName = "acl";

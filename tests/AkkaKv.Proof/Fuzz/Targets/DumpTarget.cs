@@ -37,7 +37,7 @@ internal sealed class DumpTarget : IFuzzTarget
     public void Run(byte[] input)
     {
         DumpPayload.IsIntact(input);
-        // RESTORE asks for an intact payload first; the checksum is not what protects here.
+        // RESTORE rejects a payload that is too short for its version and checksum before loading it. The checksum itself is not verified here: the parser must be safe without it.
         if (input.Length < 10)
         {
             return;

@@ -8,10 +8,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// Bloom and cuckoo filters as headers of LOADCHUNK and as payloads of RESTORE. One that is accepted takes a chunk and items, finds these items, and is
-/// then dumped and restored to the same.
-/// </summary>
+/// <summary>Fuzzes Bloom and cuckoo filters, as LOADCHUNK headers and as RESTORE payloads. An accepted filter must accept a chunk and new items, find those items, and survive DUMP and RESTORE unchanged.</summary>
 internal sealed class FilterTarget : IFuzzTarget
 {
     public const string TargetName = "filter";
@@ -141,7 +138,7 @@ internal sealed class FilterTarget : IFuzzTarget
         }
     }
 
-    /// <summary>The input is the header, and its first byte is also a chunk at the filter's end.</summary>
+    /// <summary>Creates a filter with the fuzz input as its header, and writes the input's first byte as the filter's last byte. False if the header is refused.</summary>
     private bool TryCreate(byte[] input)
     {
         if (BloomAccess.Measure(input) is > 0 and <= BytesMax and var bits)

@@ -4,10 +4,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// RDB files, whole and in two parts, loaded into a store. What is loaded can be read to the last byte, and written and loaded again gives the same data.
-/// Checksums are not compared, or else nothing behind them would be reached.
-/// </summary>
+/// <summary>Fuzzes RDB loading, with the input whole and split in two. Loaded data must be fully readable, and survive saving and loading again. Checksums are not verified, or almost every input would be rejected early.</summary>
 internal sealed class RdbTarget : IFuzzTarget
 {
     public const string TargetName = "rdb";

@@ -27,7 +27,7 @@ internal static class SampleStores
         int size = random.Next(16) == 0 ? random.Next(130, 600) : random.Next(1, 8);
         database.SetString(Bytes("string"), Text(random), random.Next(2) == 0 ? Database.NoExpiry : FarAway);
         database.SetString(Bytes("number"), Bytes($"{random.Next()}"), Database.NoExpiry);
-        // One value after the other: an editor is only good until another value is made.
+        // Build one value at a time: a value's editor becomes invalid when another value is created.
         var list = database.CreateList(Bytes("list"));
         for (int i = 0; i < size; i++)
         {

@@ -4,10 +4,7 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.Proof.Soak.Topology;
 
-/// <summary>
-/// The processes of <c>akkakv local</c>, started from the same plan with <c>akkakv node</c>, so that each can be killed and started again. With links a proxy
-/// stands before every port, and the processes announce the proxies' addresses.
-/// </summary>
+/// <summary>The processes of <c>akkakv local</c>, each started separately with <c>akkakv node</c>, so that it can be killed and restarted. If network faults are simulated, every port is behind a proxy, and the processes announce the proxies' addresses.</summary>
 internal sealed class ProofTopology : IDisposable
 {
     private const int ProxyOffset = 60;
@@ -87,7 +84,7 @@ internal sealed class ProofTopology : IDisposable
 
     public NodeProcess Router => Nodes.First(node => node.Plan.Role == LocalRole.Router);
 
-    /// <summary>The process that a client means with an announced port; null for none.</summary>
+    /// <summary>Finds the process that announces this port to clients; null if there is none.</summary>
     public NodeProcess? ByClientPort(int port) => Nodes.FirstOrDefault(node => node.Port + ClientOffset == port);
 
     /// <summary>Starts a process and lets its port be reached.</summary>

@@ -19,7 +19,7 @@ internal sealed class FixedPortRoute(string name, int port) : IClientRoute
     public Task<int?> FindAsync(CancellationToken cancel) => Task.FromResult<int?>(port);
 }
 
-/// <summary>Asks the sentinels, one after the other, who is master, as clients with sentinel support do.</summary>
+/// <summary>Finds the master by asking the sentinels one after another, as Sentinel-aware clients do.</summary>
 internal sealed class SentinelRoute(ProofTopology topology) : IClientRoute
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);

@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Soak.Workloads;
 /// <summary>The clients of a run and their keys.</summary>
 internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
 {
-    /// <summary>The route whose unavailability is measured.</summary>
+    /// <summary>The name of the client route through the router, on which write outages are measured.</summary>
     public const string RouterRoute = "router";
 
     /// <summary>The prefix of keys that are deleted.</summary>

@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Backups.Archives;
 
-/// <summary>Feeds a writer with two shards whose bases and logs follow from their offsets, so that any point can be checked.</summary>
+/// <summary>Feeds an archive writer with synthetic snapshots and command logs of two shards. Their content is derived from the replication offsets, so any restore point can be verified.</summary>
 internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter writer)
 {
     public const int CommandBytes = 32;

@@ -4,7 +4,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Simulation.Backups.Archives;
 
-/// <summary>A store whose calls take time, and fail before or after they have had their effect.</summary>
+/// <summary>An archive store whose calls are slow, and fail at random before or after taking effect.</summary>
 internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : IArchiveStore
 {
     public double FailureRate { get; set; }

@@ -129,7 +129,7 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
             throw new InvariantViolation("point in time", $"{what} does not say that writes are missing");
         }
 
-        // A flush is dated by its master's clock. If that has jumped, only the point before the flush is certain.
+        // A flush gets its timestamp from its master's clock. If that clock has jumped, only the restore point before the flush is certain.
         var completeUntilMs = Warns("were moving") ? 0 : report.EndsBeforeFlush && Source.Counts.ContainsKey("date-jump")
             ? FindPointBefore(report.TimeMs.Value)
             : timeMs;

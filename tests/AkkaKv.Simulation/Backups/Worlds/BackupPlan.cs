@@ -35,7 +35,7 @@ internal sealed record BackupPlan
     /// <summary>The copy ends with <c>--promote</c> during faults, instead of a cutover.</summary>
     public bool HasPromotion { get => field && Job == Copy && Target.HasQuorum; init; }
 
-    /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
+    /// <summary>The backup plan's feature names, by which <c>--with</c> selects simulations.</summary>
     public IEnumerable<string> Features =>
     [
         "tool",

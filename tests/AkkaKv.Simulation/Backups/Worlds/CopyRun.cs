@@ -67,7 +67,7 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         }
     }
 
-    /// <summary>A copy asks for --replace if a side has lost its data, or if a cutover was interrupted while it released the target.</summary>
+    /// <summary>Whether the copy's failure is acceptable. It may demand --replace if either cluster has lost its data, or if a cutover was interrupted while it took the target out of import mode.</summary>
     protected override bool IsExpected(BackupException failure, long startedAtMs)
     {
         return failure.IsTransient
@@ -83,7 +83,7 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         _wantsCutover = true;
         _job!.RequestCutover();
 
-        // Without a quorum a failover just after the cutover would lose data.
+        // Inject faults during the cutover only if the target has a quorum. Otherwise a failover just after the cutover would lose data.
         var (startedAtMs, hasFaults) = (Source.Queue.NowMs, Plan.Target.HasQuorum && Random.Chance(0.5));
         if (hasFaults)
         {

@@ -36,8 +36,8 @@ internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom rando
     /// <summary>Checks which of the clients' writes a restored or copied data set contains.</summary>
     /// <param name="what">The name of the restored data set in failure messages.</param>
     /// <param name="numbers">The numbers found in the restored lists.</param>
-    /// <param name="completeUntilMs">The restored data must have the writes that were acknowledged before this true time.</param>
-    /// <param name="emptyFromMs">The restored data must lack the writes that were sent after this true time.</param>
+    /// <param name="completeUntilMs">The restored data must have the writes that were acknowledged before this simulation time.</param>
+    /// <param name="emptyFromMs">The restored data must lack the writes that were sent after this simulation time.</param>
     /// <param name="isOrdered">Whether the state is promised to be one consistent moment across all shards.</param>
     public void Check(string what, List<int> numbers, long completeUntilMs, long emptyFromMs, bool isOrdered)
     {
@@ -70,7 +70,7 @@ internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom rando
 
     private static string[] Select(int list) => ["SELECT", list % 3 == 0 ? "1" : "0"];
 
-    /// <summary>Most writes follow the last reply at once, because only such writes can fall between the checkpoint marks of two shards.</summary>
+    /// <summary>Appends the next number, mostly right after the previous reply. Only such quick writes can fall between the moments at which a backup checkpoints two shards.</summary>
     private void Append(ClientLink link) => source.Queue.AfterMs(!IsPaused && random.Chance(0.8) ? 0 : random.Between(1, 400), () =>
     {
         if (IsPaused)

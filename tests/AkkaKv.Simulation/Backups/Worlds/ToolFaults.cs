@@ -24,7 +24,7 @@ internal sealed class ToolFaults(ToolHost host, IReadOnlyList<string> names, Fau
 
     public static IEnumerable<string> Names => All.Select(fault => fault.Name);
 
-    /// <summary>Whether a round of faults has been going on at this true time or later.</summary>
+    /// <summary>Whether fault injection was active at this simulation time or later.</summary>
     public bool WereOnSince(long timeMs) => timeMs <= _healedAtMs;
 
     public void Begin()
@@ -39,7 +39,7 @@ internal sealed class ToolFaults(ToolHost host, IReadOnlyList<string> names, Fau
         scene.RepairAll();
     }
 
-    /// <summary>Causes one fault, unless the world is healed by then.</summary>
+    /// <summary>Injects one fault after a delay, unless fault injection has ended by then.</summary>
     public void StrikeAfter(long delayMs) => scene.Later(delayMs, () =>
     {
         if (_healedAtMs != long.MaxValue || scene.Pick(names) is not { } name || scene.Pick(host.Running) is not { } process)

@@ -12,11 +12,8 @@ internal sealed record HistoryStep(Request Request, RespValue? Expected, Request
     public bool IsExplainedBy(RespValue reply) => Expected is null || ReplyClassifier.AreSame(Request.Name, reply, Expected);
 }
 
-/// <summary>The states of a group that explain all replies so far.</summary>
-/// <remarks>
-/// A loss or an eviction before every step multiplies the states. So a search that is not exhaustive assumes one only when nothing else explains a reply.
-/// What it finds is possible, but when it finds nothing, only an exhaustive search proves a violation.
-/// </remarks>
+/// <summary>The states of a group of keys that are consistent with all replies so far.</summary>
+/// <remarks>Allowing a data loss or an eviction before every request multiplies the states. So the non-exhaustive search assumes one only when nothing else explains a reply. Every state that it finds is possible, but if it finds none, only an exhaustive search proves a violation.</remarks>
 internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, bool isExhaustive)
 {
     private const long WorkMax = 20_000;

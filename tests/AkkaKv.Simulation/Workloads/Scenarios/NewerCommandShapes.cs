@@ -9,7 +9,7 @@ internal static class NewerCommandShapes
         ? Write("INCREX", draw.Key)
         : Write("INCREX", draw.Key, "BYINT", draw.Amount, "PXAT", draw.Deadline));
 
-    /// <summary>The few field names serve as values, so that conditions often hold.</summary>
+    /// <summary>Random string commands. Their values come from a small set (the field names), so that conditional writes often succeed.</summary>
     public static DataShape Texts { get; } = new(["string", "string"], draw => draw.Roll(10) switch
     {
         0 or 1 => Write("SET", draw.Key, draw.Field, "IFEQ", draw.Field),

@@ -3,10 +3,7 @@ using AkkaKv.Simulation.Workloads.Reference;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>
-/// Sends transactions that must not run twice, like a library that repeats them after a disconnect. So if a server that lives ends the connection, the
-/// transaction counts as refused and must have no effect. A second, idle connection shows whether the server lives.
-/// </summary>
+/// <summary>Sends transactions that must not run twice, like a library that retries them after a disconnect. If a running server closes the connection, the transaction counts as refused and must have no effect. A second, idle connection shows whether the server is still running.</summary>
 internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine reference, SimulationRandom random)
 {
     private const int GroupLengthMax = 20;

@@ -8,7 +8,7 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
 {
     private const int PipelineLengthMax = 3;
 
-    /// <summary>Where writes may be lost, any subsequence of them may be a state, so histories must be short.</summary>
+    /// <summary>The most requests per group of keys when writes may be lost. Any subsequence of the writes may then survive, so histories must be short.</summary>
     private const int LossyGroupLengthMax = 20;
 
     private readonly Client _client = new(context, random, role);
@@ -32,7 +32,7 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
 
     public double ReadShare { get; init; } = 0.35;
 
-    /// <summary>The share of the client's turns that read a group of keys that it has finished with.</summary>
+    /// <summary>The share of the client's steps that read a group of keys that it has finished with.</summary>
     public double RevisitShare { get; init; } = 0.05;
 
     public void Start(long meanPauseMs) => context.Repeat(random, meanPauseMs, Turn);

@@ -51,7 +51,7 @@ internal sealed class DocumentVersion(long number, OrderedTimestamp sent)
             + $"confirmed at {Confirmed?.Ms}";
 }
 
-/// <summary>A true time, with a number that orders the events of one millisecond.</summary>
+/// <summary>A simulation time, with a sequence number that orders the events of one millisecond.</summary>
 internal readonly record struct OrderedTimestamp(long Ms, long Order)
 {
     public static OrderedTimestamp Now(WorkloadContext context) => new(context.Queue.NowMs, context.NextNumber());

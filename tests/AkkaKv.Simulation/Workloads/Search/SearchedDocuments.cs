@@ -19,7 +19,7 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
     private readonly Client _searcher = new(context, random, "searcher", needsRouter: true);
     private readonly List<IndexedKey> _keys = [];
 
-    /// <summary>When the FT.CREATE was sent that all shards have acknowledged; null while one is due.</summary>
+    /// <summary>The send time of the FT.CREATE that all shards have acknowledged; null while the index still has to be created.</summary>
     private long? _createdAtMs;
 
     /// <summary>The number of queries whose results were compared with a scan.</summary>
