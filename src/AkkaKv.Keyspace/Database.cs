@@ -41,7 +41,7 @@ public sealed class Database
     /// <summary>The number of the database in its store.</summary>
     public int Index { get; }
 
-    /// <summary>Number of keys, expired ones that are still there included.</summary>
+    /// <summary>The number of keys, including expired keys that have not been removed yet.</summary>
     public long Count => Table.Count;
 
     /// <summary>The number of keys in one group (hash slot) of the store's <see cref="Store.Grouping"/>; 0 if the store has no grouping.</summary>
@@ -59,7 +59,7 @@ public sealed class Database
     /// <summary>When the next field of any hash expires, Unix milliseconds, or <see cref="NoExpiry"/>.</summary>
     public long NextFieldExpiryMs => Contents.ExpiringHashes.NextExpiryMs;
 
-    /// <summary>The key of the hash that has the next field to expire; only if there is one.</summary>
+    /// <summary>The key of the hash whose field expires next. Read it only if some hash has an expiring field.</summary>
     public ReadOnlySpan<byte> NextExpiringHash => Contents.ExpiringHashes.NextKey;
 
     /// <summary>Bytes of native memory in use by this database.</summary>
@@ -162,10 +162,7 @@ public sealed class Database
         return new Entry(slot);
     }
 
-    /// <summary>
-    /// Like <see cref="SetString"/>, without a second lookup, for a key that was just found and keeps its expiry. Returns false and changes nothing unless the
-    /// key holds an inline string and the new value suits its block. Entries stay valid.
-    /// </summary>
+    /// <summary>Like <see cref="SetString"/>, without a second lookup, for a key that was just found and keeps its expiry. Returns false and changes nothing unless the key's string is stored inside the key's memory block and the new value has a suitable size for that block. Entries stay valid.</summary>
     public bool TryOverwriteString(Entry entry, ReadOnlySpan<byte> value)
     {
         var block = entry.Block;
@@ -342,10 +339,7 @@ public sealed class Database
         where TState : allows ref struct =>
         TableIteration.Scan(Table, cursor, ref state, visit);
 
-    /// <summary>
-    /// Visits keys that are past their expiry, at most <paramref name="maxKeys"/>, mostly the earliest ones first, and returns how many. The
-    /// visitor may remove the key that it is given, and change no other; what it does not remove is visited again next time.
-    /// </summary>
+    /// <summary>Visits at most <paramref name="maxKeys"/> expired keys, roughly the earliest first, and returns how many. The visitor may remove the key that it is given, but must not change any other key. Keys that it does not remove are visited again by the next call.</summary>
     public int ExpireSome<TState>(long nowMs, int maxKeys, ref TState state, EntryVisitor<TState> expired)
         where TState : allows ref struct
     {
@@ -456,7 +450,7 @@ public sealed class Database
         var old = Contents;
         Contents = contents;
 
-        // From here on the old contents no longer belong to the store, and another thread may free them.
+        // From here on the database's old keys and values no longer belong to the store, and another thread may free them.
         old.Heap.Context = new HeapContext(old.Heap.Context.Source);
         return old;
     }

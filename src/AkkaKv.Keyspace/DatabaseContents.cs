@@ -52,7 +52,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     /// <summary>The hashes with expiring fields.</summary>
     public ExpiringHashes ExpiringHashes { get; }
 
-    /// <summary>The streams that have idempotent ids, in the order in which these expire.</summary>
+    /// <summary>The streams that store deduplication ids of idempotent XADD, ordered by when these ids expire.</summary>
     public ExpiringHashes ExpiringProducers { get; }
 
     /// <summary>Enumerates each entry of the database once. The database must not change meanwhile.</summary>
@@ -93,7 +93,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         return slot;
     }
 
-    /// <summary>Sets or clears an entry's expiry. To set one, the entry must have expiry space.</summary>
+    /// <summary>Sets or clears an entry's expiry. To set one, the entry's block must have been allocated with room for an expiry time.</summary>
     public void SetExpiry(EntryBlock entry, long expireAtMs)
     {
         var old = entry.ExpireAtMs;

@@ -48,14 +48,14 @@ public sealed unsafe class ElementPrefetch
         return true;
     }
 
-    /// <summary>Prefetches the elements that were added, and forgets them.</summary>
+    /// <summary>Prefetches the elements that were added to this batch, and empties the batch.</summary>
     public void Load(Database database, Entry entry)
     {
         TableOf(database, entry).PrefetchElements(_hashes.AsSpan(0, _count));
         _count = 0;
     }
 
-    /// <summary>Prefetches the elements that these random numbers would pick from the current contents.</summary>
+    /// <summary>Prefetches the elements that a random selection with these random numbers would pick from the value as it is now.</summary>
     public static void LoadRandom(Database database, Entry entry, ReadOnlySpan<ulong> draws)
     {
         var table = TableOf(database, entry);

@@ -36,7 +36,7 @@ internal readonly unsafe struct EntryBlock
     private const byte ExpirySpaceFlag = 1;
     private const byte WideFlag = 2;
 
-    // The flag masks below include Wide, because in a narrow header the same bits are part of the size.
+    // The flag masks below include the Wide flag, because in the short form of an entry's header the same bits hold the block's size.
     private const byte LongKeyFlags = WideFlag | 4;
     private const byte OutlinedFlags = WideFlag | 8;
     private const byte NarrowSizeMask = 0xFC;
@@ -64,7 +64,7 @@ internal readonly unsafe struct EntryBlock
     /// <summary>The memory layout of a non-string value.</summary>
     public ValueLayout Layout => Type == DataType.String ? ValueLayout.Packed : (ValueLayout)(*_block >> 4);
 
-    /// <summary>Whether the value is the root of a structure of further blocks.</summary>
+    /// <summary>Whether the value is a large data structure: the entry holds only its root, which points to further memory blocks.</summary>
     public bool IsStructured => (*_block & ((int)ValueLayout.Structured << 4)) != 0 && Type != DataType.String;
 
     /// <summary>Whether the value is a hash with at least one expiring field.</summary>
@@ -72,14 +72,14 @@ internal readonly unsafe struct EntryBlock
 
     public byte SizeClass => IsWide ? _block[2] : SizeClasses.ClassOf(NarrowSize);
 
-    /// <summary>The entry's visited marks, one bit for each running snapshot; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
+    /// <summary>One bit for each running snapshot, which records whether that snapshot has visited the entry; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
     public byte SnapshotMarks
     {
         get => _block[3];
         set => _block[3] = value;
     }
 
-    /// <summary>Sets one snapshot's bit in the entry's visited marks.</summary>
+    /// <summary>Sets the bit that records whether one snapshot has visited the entry.</summary>
     public void Mark(byte bit, byte marks) => _block[3] = (byte)((_block[3] & ~bit) | (marks & bit));
 
     public bool HasExpirySpace => (_block[1] & ExpirySpaceFlag) != 0;
@@ -216,7 +216,7 @@ internal readonly unsafe struct EntryBlock
         return entry;
     }
 
-    /// <summary>Allocates an entry that takes ownership of the offered value, without copying it.</summary>
+    /// <summary>Allocates an entry that takes over a large value's receive buffer as its value, without copying the bytes.</summary>
     public static EntryBlock CreateAround(NativeHeap heap, ReadOnlySpan<byte> key, LargeValueReceiveBuffer value, bool expirySpace)
     {
         var entry = CreateWide(heap, key, value.Length, expirySpace, sizeof(nint));
@@ -224,10 +224,7 @@ internal readonly unsafe struct EntryBlock
         return entry;
     }
 
-    /// <summary>
-    /// Allocates an entry in <paramref name="heap"/> with this one's type, form, access clock and value, but another key or room for an expiry. An inline value
-    /// is copied and an out-of-line value is handed over, so free this block with <see cref="FreeHead"/> afterwards.
-    /// </summary>
+    /// <summary>Allocates a replacement entry in <paramref name="heap"/> with this entry's type, encoding, access clock and value, but with another key or with room for an expiry. An inline value is copied and an out-of-line value is handed over, so free this block with <see cref="FreeHead"/> afterwards.</summary>
     /// <param name="owner">The heap that this entry is in.</param>
     /// <param name="heap">The heap in which to allocate the replacement entry.</param>
     /// <param name="key">The key of the replacement entry.</param>
@@ -253,7 +250,7 @@ internal readonly unsafe struct EntryBlock
     /// <summary>Sets the type and layout of a non-string value. A new entry starts as a string.</summary>
     public void SetTypeAndLayout(DataType type, ValueLayout layout) => *_block = (byte)((byte)type | ((byte)layout << 4));
 
-    /// <summary>Takes over type, form and access clock of another entry.</summary>
+    /// <summary>Copies the type, encoding and access clock from another entry.</summary>
     public void CopyMetadataFrom(EntryBlock other)
     {
         *_block = *other._block;
@@ -271,7 +268,7 @@ internal readonly unsafe struct EntryBlock
         FreeHead(heap);
     }
 
-    /// <summary>Frees the entry's block but not a value outside of it.</summary>
+    /// <summary>Frees the entry's memory block, but not a value that is stored in a separate block.</summary>
     public void FreeHead(NativeHeap heap) => heap.Free(_block, SizeClass);
 
     /// <summary>Changes the value's length within <see cref="ValueCapacity"/>.</summary>

@@ -37,7 +37,7 @@ public sealed class KeyPrefetch
         return true;
     }
 
-    /// <summary>Prefetches the entries of all keys that were added, and forgets them.</summary>
+    /// <summary>Prefetches the entries of all keys that were added to this batch, and empties the batch.</summary>
     public void Load(Database database)
     {
         database.Contents.Table.PrefetchEntries(_hashes.AsSpan(0, _count));

@@ -79,7 +79,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         GiveBackRoom();
     }
 
-    /// <summary>Orders an entry as if it never expired. The entry keeps its own time, and the difference marks it as deferred.</summary>
+    /// <summary>Defers an entry's expiry by sorting it in the index as if it never expired. The entry keeps its real expiry time; a deferred entry is recognized by the mismatch between the two times.</summary>
     public void Defer(EntryBlock entry)
     {
         AssertHas(entry);
@@ -92,9 +92,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         SiftDown(entry.ExpiryPosition, new ExpiryHeapNode { ExpireAtMs = long.MaxValue, Entry = entry });
     }
 
-    /// <summary>
-    /// Looks at the next <paramref name="positions"/> entries and orders the deferred ones by their own time again. Returns false if none was deferred.
-    /// </summary>
+    /// <summary>Examines the next <paramref name="positions"/> entries of the expiry index, and sorts those whose expiry was deferred by their real expiry time again. Returns false if no entry was deferred.</summary>
     public bool ResumeSome(int positions)
     {
         if (_deferredCount == 0)
@@ -136,7 +134,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         AssertHas(entry);
     }
 
-    /// <summary>Collects entries that are past their expiry, at most as many as the span holds, an earlier one mostly before a later one.</summary>
+    /// <summary>Fills the span with expired entries, roughly in expiry order, and returns how many it found.</summary>
     public int CollectExpired(long nowMs, Span<EntryBlock> expired)
     {
         // No descendant of an unexpired node has expired. The output serves as the queue of a breadth-first walk.

@@ -23,7 +23,7 @@ internal unsafe struct LargeBlock
     /// <summary>The block's capacity in bytes, excluding the header.</summary>
     public long Capacity;
 
-    /// <summary>The number of references besides the owner's: readers (<see cref="SharedValue"/>).</summary>
+    /// <summary>The number of readers (<see cref="SharedValue"/>) that hold a reference to the block, not counting its owner.</summary>
     private int _others;
 
     /// <summary>The header of the block whose content starts at <paramref name="content"/>.</summary>

@@ -43,7 +43,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes of the heap in use: blocks at their full size, headers of pages and blocks, and tables.</summary>
     public long UsedBytes { get; private set; }
 
-    /// <summary>The snapshot marks of a new entry, which every running snapshot treats as already visited.</summary>
+    /// <summary>The initial snapshot bits of a new entry, chosen so that every running snapshot treats the entry as already visited.</summary>
     public byte EntryMarks { get; set; }
 
     /// <summary>The access clock that a new entry gets.</summary>
@@ -66,7 +66,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         }
     }
 
-    /// <summary>The snapshots that walk large values of this heap.</summary>
+    /// <summary>The snapshots that are iterating over large values in this heap.</summary>
     public Snapshots.LargeValueSnapshotRegistry Walks { get; } = new();
 
     /// <summary>Bytes taken from the operating system, in use or not.</summary>

@@ -32,7 +32,7 @@ internal unsafe struct SlabPage
     /// <summary>Whether no block of the slab page is in use.</summary>
     public readonly bool IsEmpty => _used == 0;
 
-    /// <summary>How full the page was when it entered its band: 0 to <see cref="PartiallyFilledPages.Bands"/> - 1.</summary>
+    /// <summary>The slab page's fullness level when it was last classified, from 0 to <see cref="PartiallyFilledPages.Bands"/> - 1.</summary>
     public byte Band { get; private set; }
 
     /// <summary>Whether the page has become empty enough to move to a lower fullness band.</summary>
@@ -47,7 +47,7 @@ internal unsafe struct SlabPage
     /// <summary>The page that a slab block lies in.</summary>
     public static SlabPage* Of(byte* block) => (SlabPage*)((nuint)block & ~(nuint)(PagePool.PageSize - 1));
 
-    /// <summary>Makes an empty slab page of raw memory.</summary>
+    /// <summary>Initializes raw memory as an empty slab page.</summary>
     public static SlabPage* Format(byte* page, int blockSize)
     {
         var slab = (SlabPage*)page;

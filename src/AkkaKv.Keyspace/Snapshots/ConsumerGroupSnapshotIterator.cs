@@ -22,7 +22,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
     /// <summary>Begins a snapshot iteration over a consumer group in its current state.</summary>
     /// <param name="element">The block that stores the consumer group.</param>
     /// <param name="owner">The heap that holds the consumer group.</param>
-    /// <param name="bit">The snapshot's bit in the visited marks of entries.</param>
+    /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
     /// <param name="heap">The snapshot's heap, for copies.</param>
     public ConsumerGroupSnapshotIterator(EntryBlock element, NativeHeap owner, byte bit, NativeHeap heap)
         : base(element, &ConsumerGroupState.Of(element)->Pending, heap)
@@ -34,7 +34,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
         _consumers = new NestedSnapshotIterators<ConsumerSnapshotIterator>(owner, bit, consumer => new ConsumerSnapshotIterator(consumer, heap));
     }
 
-    /// <summary>Call before a consumer, or a delivery to it, changes. A nacked entry has no consumer.</summary>
+    /// <summary>Call before a consumer or one of its pending entries changes, so that the snapshot can save the old state. An entry that XNACK released has no consumer.</summary>
     public void BeforeChange(EntryBlock consumer, StreamId? delivery)
     {
         var walk = consumer.IsNull ? null : _consumers.Find(consumer);
@@ -51,7 +51,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
         }
     }
 
-    /// <summary>Call before a consumer is freed, after all its deliveries have been recorded.</summary>
+    /// <summary>Call before a consumer is freed, after the old state of all its pending entries has been saved for the snapshot.</summary>
     public void BeforeRemoval(EntryBlock consumer)
     {
         if (_consumers.Find(consumer) is not { } walk)

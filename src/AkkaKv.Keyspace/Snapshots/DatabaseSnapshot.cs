@@ -8,12 +8,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// One database's part of a snapshot. It is tied to the contents that the database had at the start: swapping databases does not affect it, and after a flush
 /// it keeps the contents until it is done.
 /// </summary>
-/// <remarks>
-/// Each entry has a byte of marks, one bit per snapshot, and the contents hold the byte that new entries get. An entry whose bit differs existed at the start
-/// and has not been visited. A writer hands such an entry to the snapshot before changing it; both that and the walk set the bit equal. After the walk all bits
-/// are equal, so the next snapshot starts by flipping the contents' bit without touching any entry. The walk works like SCAN, which misses no remaining entry;
-/// the mark filters out duplicates. Elements of large values have marks too, so such a value is walked in the same way instead of being copied whole.
-/// </remarks>
+/// <remarks>Each entry has one mark bit per snapshot, and the database holds the current value of each bit, which new entries get. An entry whose bit differs from the database's existed at the snapshot's start and has not been visited. A writer hands such an entry to the snapshot before changing it. Both that and a regular visit set the entry's bit to the database's value. At the end all bits are equal, so the next snapshot starts by flipping the database's bit without touching any entry. The iteration works like SCAN, which misses no remaining entry; the bit filters out duplicates. Elements of large values have such bits too, so a large value is iterated in the same way instead of being copied whole.</remarks>
 internal sealed class DatabaseSnapshot : IDisposable
 {
     private readonly byte _bit;
@@ -26,10 +21,10 @@ internal sealed class DatabaseSnapshot : IDisposable
     private bool _isTableWalked;
     private bool _isAbandoned;
 
-    /// <summary>Begins a snapshot of what is in <paramref name="contents"/> now; there must be a free mark.</summary>
+    /// <summary>Begins a snapshot of the current state of <paramref name="contents"/>. Each running snapshot needs one bit in every entry, and one of these bits must be unused.</summary>
     /// <param name="index">The database's number at the start of the snapshot.</param>
     /// <param name="contents">The database's keys and values.</param>
-    /// <param name="inParts">Whether large values are visited in parts.</param>
+    /// <param name="inParts">Whether the snapshot visits large values incrementally instead of in one piece.</param>
     public DatabaseSnapshot(int index, DatabaseContents contents, bool inParts)
     {
         Index = index;
@@ -55,7 +50,7 @@ internal sealed class DatabaseSnapshot : IDisposable
     /// <summary>The database's number of keys with an expiry at the start of the snapshot.</summary>
     public long ExpiringCount { get; }
 
-    /// <summary>Whether a large value is being visited: its parts come before anything else.</summary>
+    /// <summary>Whether the snapshot is in the middle of a large value, which it must finish before it visits any other key.</summary>
     public bool IsInsideValue => _walk != null;
 
     /// <summary>Whether saved copies of changed entries, or large values, are waiting to be visited.</summary>
@@ -84,7 +79,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         MarkElements(entry);
     }
 
-    /// <summary>Abandons the snapshot: no more copies are saved, and the walk only updates the marks.</summary>
+    /// <summary>Abandons the snapshot: it saves no more copies, and its remaining iteration only marks entries as visited.</summary>
     public void Abandon()
     {
         _isAbandoned = true;
@@ -129,7 +124,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         EndIfDone();
     }
 
-    /// <summary>Frees the snapshot's memory. If it is not done, the contents become unusable as well.</summary>
+    /// <summary>Frees the snapshot's memory. Disposing an unfinished snapshot also leaves the database's contents unusable.</summary>
     public void Dispose()
     {
         IsDone = true;

@@ -2,10 +2,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// Snapshot iteration over one large value, which works like that over a database. Unvisited elements are copied before they change. A value whose key is
-/// removed meanwhile is kept until the walk is done.
-/// </summary>
+/// <summary>Snapshot iteration over one large value, which works like the iteration over a database. Unvisited elements are copied before they change. A value whose key is removed meanwhile is kept until the iteration is done.</summary>
 internal abstract class LargeValueSnapshotIterator
 {
     private readonly EntryBlock _head;
@@ -13,7 +10,7 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>Begins a snapshot iteration over an entry's value in its current state.</summary>
     /// <param name="contents">The contents of the database that holds the entry.</param>
     /// <param name="entry">The entry whose large value the snapshot iterates over.</param>
-    /// <param name="bit">The snapshot's bit in the visited marks of entries.</param>
+    /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
     /// <param name="heap">The snapshot's heap, for copies.</param>
     protected LargeValueSnapshotIterator(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
     {
@@ -42,7 +39,7 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>The contents of the database that holds the large value.</summary>
     protected DatabaseContents Contents { get; }
 
-    /// <summary>The snapshot's bit in the visited marks of entries.</summary>
+    /// <summary>The bit that this snapshot uses in each entry to record that it has visited the entry.</summary>
     protected byte Bit { get; }
 
     /// <summary>The snapshot's heap, which holds copies of changed elements.</summary>
@@ -64,6 +61,6 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>Frees the memory of a finished snapshot iteration.</summary>
     public virtual void Free() => _head.FreeBlocks(Heap);
 
-    /// <summary>Whether a block with these marks existed at the snapshot's start and has not been visited.</summary>
+    /// <summary>Whether a block with these snapshot bits existed when the snapshot started and has not been visited by it.</summary>
     protected bool IsUnseen(byte marks) => ((marks ^ Contents.Heap.EntryMarks) & Bit) != 0;
 }

@@ -6,10 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// Tracks which snapshots are walking which large values of one heap. The root of such a value holds a link number by which writers find the walks; it is 0 if
-/// there are none, as is usual.
-/// </summary>
+/// <summary>Tracks which snapshots are iterating over which large values of one heap. The root of such a value stores a number (its link) under which writers look up the iterators here. The number is 0 if no snapshot is iterating over the value, as is usual.</summary>
 internal sealed unsafe class LargeValueSnapshotRegistry
 {
     private readonly Dictionary<uint, ValueUnderSnapshot> _walked = [];
@@ -73,7 +70,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
         }
     }
 
-    /// <summary>Call before a consumer is freed, after the change of each of its deliveries has been reported.</summary>
+    /// <summary>Call before a stream consumer is freed, after snapshots have been notified of the change to each of its pending entries.</summary>
     public void BeforeRemoval(uint link, EntryBlock group, EntryBlock consumer)
     {
         foreach (var walk in _walked[link].Walks)
@@ -85,7 +82,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
     /// <summary>Keeps a removed consumer group, wrapped in a keyless stream, until the snapshots have finished iterating over its stream.</summary>
     public void Keep(uint link, EntryBlock group) => _walked[link].Groups.Add(group);
 
-    /// <summary>Updates the walks of a value whose root has moved to a new key block.</summary>
+    /// <summary>Updates the snapshot iterators of a large value after its key has moved to a new memory block.</summary>
     public void Moved(EntryBlock successor)
     {
         if (!TryFind(successor, out var walked))
@@ -99,7 +96,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
         }
     }
 
-    /// <summary>Call when a value's key is removed. Returns true if the value is being walked and must stay; <see cref="End"/> then frees it.</summary>
+    /// <summary>Call when a large value's key is removed. Returns true if a snapshot is still iterating over the value, which must then not be freed; <see cref="End"/> frees it later.</summary>
     public bool Keep(EntryBlock entry)
     {
         if (!TryFind(entry, out var walked))

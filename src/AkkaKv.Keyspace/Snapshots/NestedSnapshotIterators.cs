@@ -3,12 +3,9 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// Snapshot iteration over a table whose elements each need their own walk: a stream's groups or a group's consumers. An element's walk begins when it is
-/// reached or before it changes; its mark records that, as for the database's entries.
-/// </summary>
+/// <summary>Snapshot iteration over a stream's consumer groups or a group's consumers, each of which needs a nested iterator. That iterator is created when the snapshot reaches the group or consumer, or just before it changes. A visited bit records this, as for the database's entries.</summary>
 /// <param name="heap">The heap that holds the stream's groups or consumers.</param>
-/// <param name="bit">The snapshot's bit in the visited marks of entries.</param>
+/// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
 /// <param name="begin">Begins the snapshot iteration over one group or consumer in its current state.</param>
 internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, Func<EntryBlock, TWalk> begin)
     where TWalk : PendingEntriesSnapshotIterator
@@ -18,7 +15,7 @@ internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, 
     private ulong _cursor;
     private bool _isScanned;
 
-    /// <summary>The walk of an element that is about to change; null if the element is newer than the snapshot or was already visited.</summary>
+    /// <summary>Gets the snapshot iterator of a consumer group or consumer that is about to change; null if it is newer than the snapshot or was already visited.</summary>
     public unsafe TWalk? Find(EntryBlock element)
     {
         BeginIfUnseen(element);

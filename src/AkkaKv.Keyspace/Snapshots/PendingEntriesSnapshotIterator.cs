@@ -4,11 +4,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// Snapshot iteration over the pending entries of a consumer group or consumer, in id order, a few dozen at a time. Before a delivery is added, changed or
-/// removed, its old state (or its absence) is recorded here, and the walk prefers that record to the tree. Ids already visited, or above the last id at the
-/// start, need no record, so delivering new entries costs nothing.
-/// </summary>
+/// <summary>Snapshot iteration over the pending entries of a consumer group or consumer, in id order, a few dozen at a time. Before a pending entry is added, changed or removed, its old state (or its absence) is saved here, and the iteration reports that saved state instead of the current one. Nothing is saved for ids already visited, or above the last id at the snapshot's start, so delivering new entries costs nothing.</summary>
 internal unsafe class PendingEntriesSnapshotIterator
 {
     private readonly NativeHeap _heap;
@@ -16,7 +12,7 @@ internal unsafe class PendingEntriesSnapshotIterator
     private IdTreeRoot* _pending;
     private byte[]? _name;
 
-    // The old state of changed deliveries by id: a copy, or null if the delivery did not exist.
+    // The old state of the pending entries that changed during the snapshot, by id: a copy, or null if the entry was not pending.
     private IdTreeRoot _changed;
     private StreamId _next;
 
@@ -46,7 +42,7 @@ internal unsafe class PendingEntriesSnapshotIterator
     /// <summary>Whether the snapshot has visited all pending entries.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>Call before a delivery is added, changed or removed.</summary>
+    /// <summary>Call before a pending stream entry is added, changed or removed, so that the snapshot can save its old state.</summary>
     public void BeforeChange(StreamId id)
     {
         if (IsDone || id < _next || id > _last)
@@ -74,7 +70,7 @@ internal unsafe class PendingEntriesSnapshotIterator
         }
     }
 
-    /// <summary>Call before a consumer's element is freed, after all its deliveries have been recorded.</summary>
+    /// <summary>Call before a consumer's memory is freed, after the old state of all its pending entries has been saved for the snapshot.</summary>
     public void BeforeRemoval()
     {
         _name = Element.Key.ToArray();
@@ -82,9 +78,7 @@ internal unsafe class PendingEntriesSnapshotIterator
         _pending = null;
     }
 
-    /// <summary>
-    /// Examines as many deliveries as the buffer holds, and returns how many of them existed at the start. It may return 0 before the walk is done.
-    /// </summary>
+    /// <summary>Examines as many pending entries as the buffer holds, and returns how many of them existed when the snapshot started. A result of 0 does not mean that the iteration is done.</summary>
     public int Next(Span<StreamDelivery> found)
     {
         fixed (IdTreeRoot* root = &_changed)
@@ -121,7 +115,7 @@ internal unsafe class PendingEntriesSnapshotIterator
         }
     }
 
-    /// <summary>Frees the records of deliveries already visited.</summary>
+    /// <summary>Frees the saved old state of the pending entries that the snapshot has already visited.</summary>
     private void Forget(IdTree changes)
     {
         for (var first = changes.First; first.Exists && (IsDone || first.Id < _next); first = changes.First)

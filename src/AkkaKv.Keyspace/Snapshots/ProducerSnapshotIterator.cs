@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// Snapshot iteration over a stream's producers. A producer has a bounded number of ids, so it is copied whole when it is reached or before it changes.
 /// </summary>
 /// <param name="contents">The contents of the database that holds the stream.</param>
-/// <param name="bit">The snapshot's bit in the visited marks of entries.</param>
+/// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
 /// <param name="heap">The snapshot's heap, for copies.</param>
 internal sealed unsafe class ProducerSnapshotIterator(DatabaseContents contents, byte bit, NativeHeap heap)
 {

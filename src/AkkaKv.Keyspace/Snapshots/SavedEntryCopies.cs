@@ -26,7 +26,7 @@ internal sealed unsafe class SavedEntryCopies(NativeHeap heap)
     /// <summary>The most recently saved entry copy; there must be one. It is valid until <see cref="Pop"/>.</summary>
     public EntryBlock Last => new((byte*)_block[_used - 1]);
 
-    /// <summary>Keeps a copy of an entry: key, value, type, form, expiry.</summary>
+    /// <summary>Saves a copy of an entry for the snapshot: its key, value, type, encoding and expiry.</summary>
     public void Push(EntryBlock entry, KeyHasher hasher)
     {
         if (_block == null || _used == AddressesPerBlock)

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>The snapshots that walk one database's contents, each with a bit in the marks of its entries; see <see cref="DatabaseSnapshot"/>.</summary>
+/// <summary>The snapshots that are iterating over one database. Each is assigned one bit in every entry, which records whether it has visited that entry; see <see cref="DatabaseSnapshot"/>.</summary>
 internal sealed class SnapshotMarks(NativeHeap heap, KeyHasher hasher)
 {
     /// <summary>The most snapshots that can run at once: one for each bit of an entry's mark byte.</summary>
@@ -14,7 +14,7 @@ internal sealed class SnapshotMarks(NativeHeap heap, KeyHasher hasher)
     private readonly DatabaseSnapshot?[] _walking = new DatabaseSnapshot?[Max];
     private byte _used;
 
-    /// <summary>Whether a mark bit is free, so that another snapshot can begin.</summary>
+    /// <summary>Whether one of the entries' per-snapshot bits is unused, so that another snapshot can begin.</summary>
     public bool HasFree => _used != byte.MaxValue;
 
     /// <summary>Registers a snapshot and returns its bit. All existing entries count as unvisited; later entries are not part of it.</summary>
@@ -53,7 +53,7 @@ internal sealed class SnapshotMarks(NativeHeap heap, KeyHasher hasher)
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void HandOver(EntryBlock entry)
     {
-        // Mark after each copy, so that no snapshot gets the entry twice if the next copy runs out of memory and the change is abandoned.
+        // Mark the entry as visited after each snapshot's copy, so that no snapshot gets the entry twice if the next copy runs out of memory and the change is abandoned.
         for (var unseen = (uint)(entry.SnapshotMarks ^ heap.EntryMarks); unseen != 0; unseen &= unseen - 1)
         {
             _walking[BitOperations.TrailingZeroCount(unseen)]!.Keep(entry, hasher);

@@ -11,7 +11,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// </remarks>
 public sealed class StoreSnapshot : IDisposable
 {
-    /// <summary>Snapshots that one store can have at once, abandoned ones that have not come to their end included.</summary>
+    /// <summary>The most snapshots that one store can have at once, including abandoned snapshots that have not finished yet.</summary>
     public const int CountMax = SnapshotMarks.Max;
 
     private readonly Store _store;
@@ -38,7 +38,7 @@ public sealed class StoreSnapshot : IDisposable
     /// <summary>The store's <see cref="Store.HashSeed"/> when the snapshot began.</summary>
     public ulong HashSeed { get; }
 
-    /// <summary>Whether large values are visited in parts.</summary>
+    /// <summary>Whether the snapshot visits large values incrementally instead of in one piece.</summary>
     public bool IsInParts { get; }
 
     /// <summary>Whether the snapshot has visited every key.</summary>
@@ -143,7 +143,7 @@ public sealed class StoreSnapshot : IDisposable
 
     private DatabaseSnapshot? Part(int database) => _parts.Find(part => part.Index == database);
 
-    /// <summary>The database snapshot whose saved copies are visited next: the one in the middle of a value, otherwise any that has copies.</summary>
+    /// <summary>Chooses the per-database snapshot to continue with: the one that is in the middle of a large value, otherwise any that has saved copies of changed keys.</summary>
     private DatabaseSnapshot? NextWithKept()
     {
         DatabaseSnapshot? waiting = null;

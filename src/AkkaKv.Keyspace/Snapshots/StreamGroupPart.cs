@@ -8,10 +8,10 @@ public enum StreamGroupPartKind
     /// <summary>This step of the snapshot found no part of the consumer group.</summary>
     None,
 
-    /// <summary>A group begins: its name, its position, and as <see cref="StreamGroupPart.Count"/> how many deliveries are pending in it.</summary>
+    /// <summary>The start of a consumer group: its name, its read position, and its number of pending entries in <see cref="StreamGroupPart.Count"/>.</summary>
     Group,
 
-    /// <summary>The next deliveries that are pending in the group.</summary>
+    /// <summary>The next batch of the consumer group's pending entries.</summary>
     Pending,
 
     /// <summary>The end of the group's pending entries; <see cref="StreamGroupPart.Count"/> consumers follow.</summary>
@@ -20,7 +20,7 @@ public enum StreamGroupPartKind
     /// <summary>A consumer begins: its name, its last-seen time, and its number of pending deliveries as <see cref="StreamGroupPart.Count"/>.</summary>
     Consumer,
 
-    /// <summary>The next deliveries that are pending for the consumer.</summary>
+    /// <summary>The next batch of the consumer's pending entries.</summary>
     ConsumerPending,
 
     /// <summary>All consumers were visited; <see cref="StreamGroupPart.Count"/> nacked entries follow.</summary>

@@ -61,7 +61,7 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
         node.SnapshotMarks ^= Bit;
     }
 
-    /// <summary>Records the old state before a group changes: its position or existence, and optionally a consumer and a delivery to it.</summary>
+    /// <summary>Saves a consumer group's old state for the snapshot before the group is changed or removed. If a consumer or a pending entry is given, its old state is saved too.</summary>
     public void BeforeChange(EntryBlock group, EntryBlock consumer, StreamId? delivery)
     {
         if (_groups.Find(group) is { } walk)
@@ -70,7 +70,7 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
         }
     }
 
-    /// <summary>Call before a consumer is freed, after all its deliveries have been recorded.</summary>
+    /// <summary>Call before a consumer is freed, after the old state of all its pending entries has been saved for the snapshot.</summary>
     public void BeforeRemoval(EntryBlock group, EntryBlock consumer) => _groups.Find(group)?.BeforeRemoval(consumer);
 
     /// <summary>Call before a stream producer is changed or freed, so that the snapshot can copy it.</summary>

@@ -22,7 +22,7 @@ internal unsafe struct Bucket
     /// <summary>The size of a hash table bucket in bytes.</summary>
     public const int Size = 64;
 
-    /// <summary>Entries that fit a bucket without a chain.</summary>
+    /// <summary>The number of entries that fit into a hash table bucket without an overflow bucket.</summary>
     public const int Slots = 9;
 
     /// <summary>A slot's share of a bucket's bytes, for MEMORY USAGE.</summary>
@@ -38,10 +38,10 @@ internal unsafe struct Bucket
     [FieldOffset(0)]
     private byte _chained;
 
-    /// <summary>The next bucket of the chain, or null.</summary>
+    /// <summary>The next overflow bucket, or null.</summary>
     public Bucket* Next => _chained == 0 ? null : (Bucket*)AddressAt(LastSlot);
 
-    /// <summary>Number of entries in this bucket alone.</summary>
+    /// <summary>The number of entries in this bucket, excluding its overflow buckets.</summary>
     public int Count => BitOperations.PopCount(Occupied);
 
     /// <summary>A bit mask of the bucket's slots that hold an entry.</summary>

@@ -36,7 +36,7 @@ internal unsafe struct BucketArray
     /// <summary>The bit mask that turns a hash into its bucket index.</summary>
     public readonly ulong Mask => (ulong)BucketCount - 1;
 
-    /// <summary>Bytes of native memory that the array takes now, chains not counted.</summary>
+    /// <summary>Bytes of native memory that the bucket array takes now, excluding overflow buckets.</summary>
     public readonly long Bytes
     {
         get
@@ -134,7 +134,7 @@ internal unsafe struct BucketArray
     /// <summary>Frees the segment of empty buckets that starts at this bucket index, for an iteration from the end.</summary>
     public readonly void ReleaseSegmentStartingAt(ulong index, NativeHeap heap) => ReleaseSegmentEndingAt(index + BucketsPerSegment - 1, heap);
 
-    /// <summary>Frees the array, but not the chains of its buckets.</summary>
+    /// <summary>Frees the bucket array, but not its overflow buckets.</summary>
     public void Free(NativeHeap heap)
     {
         if (IsNull)

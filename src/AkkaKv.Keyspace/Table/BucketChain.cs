@@ -65,7 +65,7 @@ internal static unsafe class BucketChain
         return new Slot(bucket, index);
     }
 
-    /// <summary>Removes an entry of the chain that starts at <paramref name="first"/>, and closes the gap from the chain's end.</summary>
+    /// <summary>Removes an entry from the bucket <paramref name="first"/> or its overflow buckets, and fills the gap with an entry from the last of these buckets.</summary>
     public static void Remove(Bucket* first, Slot slot, NativeHeap heap)
     {
         slot.Bucket->Clear(slot.Index);
@@ -109,7 +109,7 @@ internal static unsafe class BucketChain
         return count;
     }
 
-    /// <summary>The entry at this index within the chain, 0 to count - 1.</summary>
+    /// <summary>Gets an entry by its zero-based index among the entries of a bucket and its overflow buckets.</summary>
     public static Slot ElementAt(Bucket* bucket, int number)
     {
         for (; bucket != null; bucket = bucket->Next)
@@ -144,7 +144,7 @@ internal static unsafe class BucketChain
         }
     }
 
-    /// <summary>Prefetches all entries of a chain, which may be null.</summary>
+    /// <summary>Prefetches all entries of a bucket and its overflow buckets. The bucket may be null.</summary>
     public static void PrefetchEntries(Bucket* bucket)
     {
         for (; Sse.IsSupported && bucket != null; bucket = bucket->Next)
@@ -153,7 +153,7 @@ internal static unsafe class BucketChain
         }
     }
 
-    /// <summary>Prefetches the second bucket of a chain, if there is one.</summary>
+    /// <summary>Prefetches a bucket's first overflow bucket, if it has one.</summary>
     public static void PrefetchSecondBucket(Bucket* first)
     {
         if (Sse.IsSupported && first != null && first->Next != null)

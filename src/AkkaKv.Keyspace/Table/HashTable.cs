@@ -29,7 +29,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     /// <summary>Whether <see cref="Step"/> has buckets to move.</summary>
     public bool IsResizing => root->IsMoveDue;
 
-    /// <summary>Bytes of the bucket arrays, chains not counted.</summary>
+    /// <summary>Bytes of the hash table's bucket arrays, excluding overflow buckets.</summary>
     public long ArrayBytes => root->Main.Bytes + root->Target.Bytes;
 
     private TableResize Resize => new(root, heap, hasher);
@@ -78,7 +78,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     /// <summary>Finds an entry that is in the table.</summary>
     public Slot Find(EntryBlock entry, ulong hash) => BucketChain.Find(FirstBucket(hash), entry, Bucket.TagOf(hash));
 
-    /// <summary>Call before an element of a large value is changed, replaced or removed: snapshots that walk the value may need it.</summary>
+    /// <summary>Call before an element of a large value is changed, replaced or removed, so that running snapshots can copy it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void BeforeChange(EntryBlock element)
     {
@@ -130,9 +130,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         return IsResizing;
     }
 
-    /// <summary>
-    /// Sizes an empty table for <paramref name="count"/> entries. The count may be untrusted, so it is followed only as far as it costs little memory.
-    /// </summary>
+    /// <summary>Sizes an empty table for <paramref name="count"/> entries. The count may be untrusted, so the memory reserved for it is capped.</summary>
     public void Reserve(long count)
     {
         if (root->Main.IsNull && count > 0)
@@ -141,7 +139,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         }
     }
 
-    /// <summary>Frees the table, but neither the entries nor the chains.</summary>
+    /// <summary>Frees the hash table's bucket arrays, but not its entries or overflow buckets.</summary>
     public void Free()
     {
         root->Main.Free(heap);
@@ -149,10 +147,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         *root = new TableRoot { SnapshotLink = root->SnapshotLink };
     }
 
-    /// <summary>
-    /// Takes entries out and frees them, with <paramref name="free"/>, chains too, until <paramref name="budget"/> is used up: one for an entry and one for
-    /// each few empty buckets. True when nothing is left. Meanwhile the table must not be used for anything else.
-    /// </summary>
+    /// <summary>Frees the table's entries, with <paramref name="free"/>, and its overflow buckets until <paramref name="budget"/> is used up. An entry costs one unit, and so do a few empty buckets. Returns true when nothing is left. Until then the table must not be used for anything else.</summary>
     /// <param name="free">The callback that frees an entry's value and block.</param>
     /// <param name="budget">The work allowed; reduced by the work done.</param>
     public bool FreeSome(EntryFreer free, ref int budget)
@@ -170,7 +165,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         return root->Main.IsNull;
     }
 
-    /// <summary>The bucket in which the chain of a hash begins, or null.</summary>
+    /// <summary>The first bucket in which to look for an entry with this hash, or null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Bucket* FirstBucket(ulong hash)
     {
@@ -228,7 +223,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
 
     private void FreeNextBuckets(EntryFreer free, ref int budget)
     {
-        // The moved-bucket counter doubles as the cursor: first through the unmoved buckets, then through the target.
+        // While the table is freed, the resize's moved-bucket counter serves as the cursor: first through the old array's remaining buckets, then through the new array.
         budget--;
         for (var empty = 0; empty < EmptyBucketsPerStep; empty++)
         {

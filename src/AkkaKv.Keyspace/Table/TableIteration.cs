@@ -3,9 +3,7 @@ using System.Runtime.Intrinsics.X86;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>
-/// Walks the table with a cursor that stays meaningful whatever the table does between two steps, and draws entries at random.
-/// </summary>
+/// <summary>Scans a hash table with a cursor that stays valid across changes and resizes, and picks random entries.</summary>
 internal static unsafe class TableIteration
 {
     private const int RandomTries = 128;

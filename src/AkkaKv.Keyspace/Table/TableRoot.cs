@@ -23,7 +23,7 @@ internal struct TableRoot
     /// <summary>The number of entries in the hash table.</summary>
     public long Count;
 
-    /// <summary>The link number in <see cref="Snapshots.LargeValueSnapshotRegistry"/> while snapshots walk this value; otherwise 0.</summary>
+    /// <summary>The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over this value; 0 if there are none.</summary>
     public uint SnapshotLink;
 
     /// <summary>

@@ -57,10 +57,7 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     /// </summary>
     public void BeginChange() => contents.Marks.BeforeChange(Block);
 
-    /// <summary>
-    /// Makes the value <paramref name="length"/> bytes long and returns it; what was there stays up to that length, what is added is undefined. Strings get
-    /// room to grow as Redis gives it, packed values only what the allocator rounds to.
-    /// </summary>
+    /// <summary>Resizes the value to <paramref name="length"/> bytes and returns it. Existing bytes are kept up to that length; added bytes are undefined. Strings get spare capacity as in Redis; packed values get only the allocator's rounding.</summary>
     public Span<byte> Resize(int length)
     {
         var entry = Block;
@@ -88,10 +85,7 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
         return successor.Value;
     }
 
-    /// <summary>
-    /// Gives the value another layout and content. The old bytes are freed, but nothing that a root among them points to: that is the caller's to hand over or
-    /// free.
-    /// </summary>
+    /// <summary>Replaces the value's layout and content. The old bytes are freed, but not the blocks that they point to; the caller must hand those over or free them.</summary>
     /// <param name="layout">The value's new memory layout.</param>
     /// <param name="content">The value's new bytes, which must not point into the old value.</param>
     public void Convert(ValueLayout layout, ReadOnlySpan<byte> content)
@@ -150,7 +144,7 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
         }
     }
 
-    /// <summary>Whether a shorter value may stay where the longer one was.</summary>
+    /// <summary>Whether a value that shrinks to this length should keep its current block, because little room would be wasted.</summary>
     public static bool IsWorthKeeping(EntryBlock entry, int length)
     {
         var room = entry.ValueCapacity;

@@ -90,7 +90,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         }
     }
 
-    /// <summary>Removes a node and frees it. The last node gets its id.</summary>
+    /// <summary>Removes a node from the graph and frees it. The node with the highest id takes over the freed id.</summary>
     public void Remove(GraphNode* node)
     {
         WithdrawAsEntry(node);
@@ -113,7 +113,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         }
     }
 
-    /// <summary>Frees a node that has no links and is not the entry. The last node gets its id.</summary>
+    /// <summary>Frees a graph node that has no links and is not the entry point. The node with the highest id takes over the freed id.</summary>
     public void RemoveUnlinked(GraphNode* node)
     {
         var last = graph->Nodes[--graph->Count];
@@ -125,9 +125,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         Free(node);
     }
 
-    /// <summary>
-    /// Gives a root, which is a bytewise copy of <paramref name="source"/>, nodes of its own. If memory runs out, <see cref="FreeSome"/> frees what there is.
-    /// </summary>
+    /// <summary>Completes a deep copy of a graph: the root starts as a bytewise copy of <paramref name="source"/> and gets its own nodes. If memory runs out, <see cref="FreeSome"/> frees the nodes copied so far.</summary>
     public void CopyFrom(GraphRoot* source)
     {
         *graph = new GraphRoot { Format = source->Format, M = source->M };

@@ -5,14 +5,11 @@ namespace AkkaKv.Keyspace.Vectors;
 /// <summary>Filters the nodes that a <see cref="IncrementalGraphSearch"/> may return, and gives them labels that are more stable than their ids.</summary>
 internal unsafe interface INodeLabels
 {
-    /// <summary>The node's label, or a negative number if it is not wanted. A node may be asked about twice if the graph changes during the walk.</summary>
+    /// <summary>Gets the label under which a graph node appears in the search's results, or a negative number to exclude the node. It may be called twice for a node if the graph changes during the search.</summary>
     int LabelOf(GraphRoot* graph, GraphNode* node, float distance);
 }
 
-/// <summary>
-/// The search of <see cref="GraphSearch"/> in parts, between which the graph may change or move. It keeps ids and no addresses. A removal gives an id to
-/// another node, which may make the walk pass over that node or visit it twice.
-/// </summary>
+/// <summary>An incremental form of <see cref="GraphSearch"/>; the graph may change or move between its steps. It stores node ids, not addresses. A removal gives the freed id to another node, so the search may skip that node or visit it twice.</summary>
 internal sealed unsafe class IncrementalGraphSearch
 {
     // Bytes of vectors that are compared in about 100 microseconds, and the fixed cost of a comparison in bytes.
@@ -34,7 +31,7 @@ internal sealed unsafe class IncrementalGraphSearch
     private int _upperLayer;
     private long _nearest;
 
-    /// <summary>How many nodes the walk has compared with the query.</summary>
+    /// <summary>How many graph nodes the search has compared with the query.</summary>
     public long Comparisons { get; private set; }
 
     public int FoundCount => _found.Count;

@@ -161,7 +161,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         }
     }
 
-    /// <summary>Drops the longest link beyond a distance whose ends have a common neighbour that is no farther from either.</summary>
+    /// <summary>Drops a node's longest redundant link above a given distance. A link is redundant if its two nodes have a common neighbour that is no farther from either of them than they are from each other.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool TryDropDetour(GraphNode* node, float beyond)
     {
@@ -190,7 +190,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         return false;
     }
 
-    /// <summary>Puts a node that has too few links in the middle of the target's longest link.</summary>
+    /// <summary>Connects a node that has too few links by splitting the target's longest link: the node is linked to both of its ends instead.</summary>
     private bool TryTakeOverLink(GraphNode* node, GraphNode* target)
     {
         var own = node->Links(layer);

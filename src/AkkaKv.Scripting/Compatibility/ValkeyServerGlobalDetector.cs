@@ -1,6 +1,6 @@
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>Valkey's global <c>server</c>, which Redis does not have.</summary>
+/// <summary>Detects Lua libraries that use Valkey's global variable <c>server</c>, which Redis does not have.</summary>
 public static class ValkeyServerGlobalDetector
 {
     /// <summary>Whether a function library uses <c>server</c>, other than in <c>redis or server</c>. False if the text is not a library.</summary>

@@ -19,7 +19,7 @@ public sealed class LuaRuntime : IDisposable
 
     private static readonly string[] PreludeFiles = ["base.lua", "matches.lua", "text.lua", "tables.lua", "numbers.lua", "redis.lua"];
 
-    /// <summary>The functions of the prelude that every translated chunk is called with, in that order.</summary>
+    /// <summary>The helper functions, defined by the sandbox's setup script, that are passed to every translated chunk, in this order.</summary>
     private static readonly string[] PartsOfChunk = ["operand", "arguments", "select", "step", "length", "compare"];
 
     private readonly LuaAllocator _allocator = new();
@@ -145,7 +145,7 @@ public sealed class LuaRuntime : IDisposable
         return Run(2, isWatched);
     }
 
-    /// <summary>Runs a library, which registers functions. The registrations are taken over by the caller, or released when it fails.</summary>
+    /// <summary>Runs a function library's code, which registers its functions. The caller owns the registered functions; if loading fails, they are released.</summary>
     public ScriptResult LoadLibrary(int reference, out IReadOnlyList<RegisteredFunction> functions)
     {
         Registrations.Begin();
@@ -166,7 +166,7 @@ public sealed class LuaRuntime : IDisposable
         return result;
     }
 
-    /// <summary>Writes the value that the last run left and forgets it. True if that is a command's error, which was counted when the command failed.</summary>
+    /// <summary>Writes the last script's result as a reply and removes it from the Lua stack. Returns true if the result is the error of a command that the script called, which the error statistics already include.</summary>
     public bool WriteValue(ReplyWriter reply, int scriptRespVersion)
     {
         int errorsBefore = reply.ErrorCount;
@@ -323,7 +323,7 @@ public sealed class LuaRuntime : IDisposable
         return new ScriptResult { Error = error, Source = source, Line = line, IsCounted = IsCountedError() };
     }
 
-    /// <summary>Whether the table on top is a command's error, which was counted when the command failed.</summary>
+    /// <summary>Whether the table on top of the Lua stack is the error of a command that the script called, which the error statistics already include.</summary>
     private bool IsCountedError()
     {
         PushBytes(_state, "ignore_error_stats_update"u8);
@@ -347,7 +347,7 @@ public sealed class LuaRuntime : IDisposable
         }
     }
 
-    /// <summary>Opens Lua's libraries, runs the prelude to build the sandbox, and makes that the environment of all code compiled later.</summary>
+    /// <summary>Opens Lua's libraries, runs the setup script (the prelude) that builds the sandbox, and makes the sandbox the environment of all code compiled later.</summary>
     private void RunPrelude(string version, int versionNumber)
     {
         OpenLibrary(_state, "_G\0"u8, "luaopen_base");
@@ -383,7 +383,7 @@ public sealed class LuaRuntime : IDisposable
         SetTop(_state, 0);
         CollectGarbage();
 
-        // Generational mode fits well: a script's objects are dead when the next script starts, and the prelude's live as long as the state.
+        // Lua's generational collector fits well: a script's objects are dead when the next script starts, and the sandbox's own objects live as long as the Lua state.
         Collect(_state, CollectorGenerational, 0, 0, 0);
     }
 

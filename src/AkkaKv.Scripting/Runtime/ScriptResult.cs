@@ -12,6 +12,6 @@ public readonly record struct ScriptResult
     /// <summary>The line in which the error happened.</summary>
     public long Line { get; init; }
 
-    /// <summary>Whether the script's error came from a command, and so was already counted when that command failed.</summary>
+    /// <summary>Whether the script's error came from a command that it called, so that the error statistics already include it.</summary>
     public bool IsCounted { get; init; }
 }

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Filters;
 
 namespace AkkaKv.Keyspace.Values.BloomFilters;
 
-/// <summary>A Bloom filter's options, with the numbers that files have for them.</summary>
+/// <summary>A Bloom filter's option flags, with their numeric values in RDB files.</summary>
 [Flags]
 internal enum BloomOptions : uint
 {
@@ -17,7 +17,7 @@ internal enum BloomOptions : uint
     NonScaling = 8,
 }
 
-/// <summary>The start of the header that BF.SCANDUMP answers, in its layout. A <see cref="BloomLayer"/> for each layer follows.</summary>
+/// <summary>The first fields of the Bloom filter header that BF.SCANDUMP returns, in the same byte layout. A <see cref="BloomLayer"/> for each layer follows.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1, Size = Length)]
 internal struct BloomHeader
 {

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.CuckooFilters;
 /// </summary>
 public readonly unsafe struct CuckooEditor
 {
-    // Deletions, as a share of the remaining items, after which a filter tries to get rid of its newest layer.
+    // A cuckoo filter tries to empty and free its newest layer once the deletions exceed this fraction of its remaining items.
     private const double CompactedFromShare = 0.1;
 
     private readonly ValueLocation _location;

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.Filters;
 internal abstract unsafe class FilterOperations<TShape>(string moduleName, int version) : ModuleOperations(moduleName, version), IStructureOperations
     where TShape : unmanaged
 {
-    // A filter that is larger is moved in chunks of this size: RESTORE cannot carry every filter, and needs several copies of the one it carries.
+    // The chunk size for migrating a larger filter to another server. RESTORE cannot carry the largest filters, and needs memory for several copies of its payload.
     private const int MovedChunkBytes = 1024 * 1024;
 
     /// <summary>The name of the command that loads a filter's header or one chunk of its data.</summary>

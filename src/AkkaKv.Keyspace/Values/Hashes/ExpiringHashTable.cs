@@ -22,7 +22,7 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
 
     private CountedTree Expiries => new(&root->Expiries, heap!);
 
-    /// <summary>Makes an ordinary large hash one in which fields may expire.</summary>
+    /// <summary>Converts an ordinary large hash to the layout that supports field expiry.</summary>
     public static void Begin(ValueLocation location)
     {
         var root = new ExpiringHashRoot { Hash = *(HashRoot*)location.Address };

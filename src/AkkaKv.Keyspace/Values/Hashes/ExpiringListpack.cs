@@ -37,7 +37,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
         return first < 0 ? Database.NoExpiry : ExpiryOf(pack, first);
     }
 
-    /// <summary>Whether a listpack of fields, values and expiries from outside is in the right order, and some field expires.</summary>
+    /// <summary>Whether an untrusted listpack of fields, values and expiries is sorted by expiry and has at least one expiring field.</summary>
     public static bool IsInOrder(ReadOnlySpan<byte> pack)
     {
         var last = NextExpiryOf(pack);
@@ -80,7 +80,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
         return at;
     }
 
-    /// <summary>Makes an ordinary compact hash one in which fields may expire.</summary>
+    /// <summary>Converts an ordinary compact hash to the layout that supports field expiry.</summary>
     public static void Begin(ValueLocation location) => Rewrite(location, ValueLayout.ExpiringPacked, 2);
 
     /// <summary>Converts the value back to an ordinary compact hash.</summary>

@@ -186,7 +186,7 @@ public readonly unsafe ref struct HashEditor
         Root->Bytes += _location.Heap.UsedBytes - before;
     }
 
-    /// <summary>Makes a compact hash a table, however small it is.</summary>
+    /// <summary>Converts a compact hash to a hash table, however small it is.</summary>
     public void Expand()
     {
         _location.BeginChange();

@@ -27,7 +27,7 @@ public readonly ref struct HashField
     public long ExpireAtMs { get; }
 }
 
-/// <summary>Called with each field that a walk finds. It must not change the database.</summary>
+/// <summary>Called with each hash field that an iteration finds. It must not change the database.</summary>
 /// <param name="state">The state that the caller passed to the iteration.</param>
 /// <param name="field">The field, valid during the call.</param>
 public delegate void HashFieldVisitor<TState>(ref TState state, HashField field);

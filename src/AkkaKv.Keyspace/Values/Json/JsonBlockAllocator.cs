@@ -2,9 +2,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>
-/// Allocates and frees the boxes and tables of one document, and counts their bytes in its root. A method that gets no memory leaves the document as it was.
-/// </summary>
+/// <summary>Allocates and frees the memory blocks of one JSON document, and counts their bytes in the document's root. A method that runs out of memory leaves the document unchanged.</summary>
 internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* root)
 {
     /// <summary>Stores a copy of a packed JSON value of any size in an unused table cell.</summary>

@@ -206,7 +206,7 @@ public readonly unsafe struct JsonEditor
         }
     }
 
-    /// <summary>Finds a container, and makes sure that it is a table or has room for this many more bytes.</summary>
+    /// <summary>Finds a JSON array or object that is about to grow. If it is packed and has no room for the added bytes, it is restructured first.</summary>
     private JsonEditTarget FindContainer(ReadOnlySpan<int> location, JsonKind kind, long growth)
     {
         var target = JsonEditTarget.Find(_location.Block, location);
@@ -256,10 +256,7 @@ public readonly unsafe struct JsonEditor
         CountText(-textSize);
     }
 
-    /// <summary>
-    /// Exchanges bytes of a packed value for a gap of another size, which it returns. An <paramref name="offset"/> of 0 means the whole value, and any other
-    /// its content.
-    /// </summary>
+    /// <summary>Replaces a range of bytes in a packed JSON value with a gap of another size, and returns the gap's address. An <paramref name="offset"/> of 0 replaces the whole value; any other offset is inside the value's content.</summary>
     private byte* Splice(in JsonEditTarget target, int offset, int removed, int added)
     {
         var growth = added - removed;

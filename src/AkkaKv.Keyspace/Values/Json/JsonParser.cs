@@ -90,7 +90,7 @@ public sealed class JsonParser
 
     private bool Finish(out JsonValue value, [NotNullWhen(false)] ref string? error)
     {
-        // No byte of a packed value stands for more text than a float does, so a short one needs no measuring.
+        // Each byte of a packed JSON value yields at most one float's length of text, so a short value cannot exceed the size limit and need not be measured.
         var mayBeTooLarge = (long)_builder.Length * JsonValueMetrics.FloatTextSize > JsonLimits.TextSizeMax;
         value = error is null ? _builder.Finish() : default;
         if (error is null && mayBeTooLarge && value.TextSize > JsonLimits.TextSizeMax)

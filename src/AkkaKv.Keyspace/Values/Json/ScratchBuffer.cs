@@ -26,7 +26,7 @@ internal sealed unsafe class ScratchBuffer
     /// <summary>The length of the buffer's current content, in bytes.</summary>
     public int Length { get; set; }
 
-    /// <summary>Makes room after the content and returns where it is. <see cref="Length"/> stays.</summary>
+    /// <summary>Reserves room after the buffer's content and returns its address, without changing <see cref="Length"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte* Reserve(int size)
     {

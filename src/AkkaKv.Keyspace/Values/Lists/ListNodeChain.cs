@@ -4,10 +4,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>
-/// Changes the chain of nodes of a large list. Pushing and popping at an end touch the end's node alone, and move its entries only when the room there is used
-/// up while half of the node is free.
-/// </summary>
+/// <summary>Edits the linked nodes of a large list. A push or pop touches only the first or last node. That node's entries are shifted only when it has no room left at that end and is still half empty.</summary>
 internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap heap, ListNodeLimit limit)
 {
     // The smallest initial capacity of a list node, in bytes.
@@ -382,7 +379,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
         Replace(node, smaller);
     }
 
-    /// <summary>Call before a node is changed or freed: snapshots that walk the list may need it.</summary>
+    /// <summary>Call before a list node is changed or freed, so that running snapshots can copy it.</summary>
     private void BeforeChange(ListNode node)
     {
         if (root->SnapshotLink != 0)

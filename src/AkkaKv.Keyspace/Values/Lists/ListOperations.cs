@@ -99,7 +99,7 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
 
     internal override void Expand(Database database, Entry entry)
     {
-        // A moved list needs no conversion, because a list's encoding follows from its size.
+        // A list migrated from another server needs no conversion, because a list's encoding follows from its size.
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest)

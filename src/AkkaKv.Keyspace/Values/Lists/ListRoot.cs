@@ -23,7 +23,7 @@ internal unsafe struct ListRoot
     /// <summary>Bytes of the heap that the list's nodes take.</summary>
     public long Bytes;
 
-    /// <summary>The link number in <see cref="Snapshots.LargeValueSnapshotRegistry"/> while snapshots walk the list; otherwise 0.</summary>
+    /// <summary>The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over the list; 0 if there are none.</summary>
     public uint SnapshotLink;
 
     /// <summary>Whether Redis 8 would call the list a quicklist: it has outgrown one listpack, and has not shrunk to half of one since.</summary>
@@ -86,7 +86,7 @@ internal unsafe struct ListRoot
         }
     }
 
-    /// <summary>Whether all elements fit into one listpack of at most this many elements and bytes. It looks at no more nodes than hold these bytes.</summary>
+    /// <summary>Whether all elements fit into one listpack of at most this many elements and bytes. The check stops reading nodes once the byte limit is exceeded.</summary>
     public readonly bool FitsListpack(int count, int length)
     {
         // An entry has at least two bytes, so a long list needs no look at its nodes.

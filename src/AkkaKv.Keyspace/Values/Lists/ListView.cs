@@ -30,7 +30,7 @@ public readonly unsafe ref struct ListView
         }
     }
 
-    /// <summary>The pieces that the list is stored in, for writing it out. A listpack is one piece.</summary>
+    /// <summary>Enumerates the runs of listpack entries in which the list is stored, for saving it. A compact list is a single run.</summary>
     public ListpackRunEnumerator Pieces => IsPacked ? new ListpackRunEnumerator(Pack) : new ListpackRunEnumerator(Root->First);
 
     private ListRoot* Root => (ListRoot*)_block.ValueAddress;

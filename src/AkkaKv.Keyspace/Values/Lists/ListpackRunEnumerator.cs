@@ -20,10 +20,10 @@ public ref struct ListpackRunEnumerator
         _next = first;
     }
 
-    /// <summary>The entries of the piece at the enumerator's position.</summary>
+    /// <summary>The encoded listpack entries of the current run of list elements.</summary>
     public readonly ReadOnlySpan<byte> Entries => _pack.IsEmpty ? _node.Entries : _pack[Listpack.HeadSize..^1];
 
-    /// <summary>The number of entries of the piece at the enumerator's position.</summary>
+    /// <summary>The number of list elements in the current run of listpack entries.</summary>
     public readonly int Count => _pack.IsEmpty ? _node.Count : Listpack.Count(_pack);
 
     /// <summary>Advances to the list's next run of listpack entries; false at the end.</summary>

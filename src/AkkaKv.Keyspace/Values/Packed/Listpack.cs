@@ -239,10 +239,7 @@ internal static class Listpack
         return total;
     }
 
-    /// <summary>
-    /// Whether bytes from outside are a listpack: <paramref name="deep"/> checks every entry, otherwise only head and end are looked at. Nothing outside of the
-    /// bytes is ever read.
-    /// </summary>
+    /// <summary>Whether untrusted bytes are a valid listpack. With <paramref name="deep"/> every entry is checked, otherwise only the header and the terminator. Never reads out of bounds.</summary>
     public static bool Validate(ReadOnlySpan<byte> bytes, bool deep)
     {
         if (bytes.Length < EmptySize || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != (uint)bytes.Length || bytes[^1] != ListpackEntry.End)

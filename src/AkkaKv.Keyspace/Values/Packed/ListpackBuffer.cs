@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values.Packed;
 
-/// <summary>Makes whole listpacks of entries that lack a header and a terminator, in one array that is used again.</summary>
+/// <summary>A reusable buffer that turns encoded entries into a complete listpack by adding the header and the terminator.</summary>
 internal sealed class ListpackBuffer
 {
     private const int LargestKept = 1 << 20;

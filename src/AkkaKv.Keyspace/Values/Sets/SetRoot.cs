@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Sets;
 
-/// <summary>The root of a large set: a table whose elements are the members, with nothing beside them.</summary>
+/// <summary>The root of a large set: a hash table whose keys are the members and whose values are empty.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct SetRoot
 {

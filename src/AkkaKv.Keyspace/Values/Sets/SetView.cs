@@ -134,7 +134,7 @@ public readonly unsafe ref struct SetView
     }
 }
 
-/// <summary>Called with each member that a walk finds. It must not change the database.</summary>
+/// <summary>Called with each set member that an iteration finds. It must not change the database.</summary>
 /// <param name="state">The state that the caller passed to the iteration.</param>
 /// <param name="member">The member, valid during the call.</param>
 public delegate void SetMemberVisitor<TState>(ref TState state, Element member);

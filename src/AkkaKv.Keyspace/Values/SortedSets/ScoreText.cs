@@ -3,10 +3,7 @@ using System.Globalization;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>
-/// Scores as Redis writes them into compact sorted sets: whole numbers up to 2^62 as integers, negative zero too, which becomes 0 by that; others as text of 17
-/// significant digits (C's %.17g), infinities as <c>inf</c> and <c>-inf</c>.
-/// </summary>
+/// <summary>Encodes scores as Redis does in compact sorted sets. Whole numbers up to 2^62 are stored as integers, so negative zero becomes 0. Other numbers are stored as text with 17 significant digits (C's %.17g), and infinities as <c>inf</c> and <c>-inf</c>.</summary>
 internal static class ScoreText
 {
     /// <summary>Bytes that are enough for any score.</summary>

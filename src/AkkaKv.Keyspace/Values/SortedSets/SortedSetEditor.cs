@@ -135,7 +135,7 @@ public readonly unsafe ref struct SortedSetEditor
         }
     }
 
-    /// <summary>Makes an empty sorted set a large one, with room for this many members, however few there will be; see <see cref="PackIfSmall"/>.</summary>
+    /// <summary>Converts an empty sorted set to the large encoding and reserves room for this many members, however few they are; see <see cref="PackIfSmall"/>.</summary>
     public void Grow(long count)
     {
         Debug.Assert(View.Count == 0);
@@ -148,10 +148,7 @@ public readonly unsafe ref struct SortedSetEditor
         Large.Reserve(count);
     }
 
-    /// <summary>
-    /// Makes a large sorted set that is within the limits a compact one, as Redis does when it has loaded or computed one. Members must have been added by the
-    /// caller alone, and recently: no snapshot may walk it.
-    /// </summary>
+    /// <summary>Converts a large sorted set to the compact encoding if it is within the limits, as Redis does after loading or computing one. The caller must have just built the sorted set itself, so that no snapshot is iterating over it.</summary>
     public void PackIfSmall()
     {
         var limits = _location.Limits;
@@ -183,7 +180,7 @@ public readonly unsafe ref struct SortedSetEditor
         }
     }
 
-    /// <summary>Makes a compact sorted set a large one, however small it is.</summary>
+    /// <summary>Converts a compact sorted set to the large encoding, however small it is.</summary>
     public void Expand()
     {
         _location.BeginChange();

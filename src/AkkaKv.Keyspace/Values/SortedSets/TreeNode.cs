@@ -13,7 +13,7 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct TreeNode
 {
-    /// <summary>Slots of a leaf that is not the only node: with the header exactly a slab block of 920 bytes.</summary>
+    /// <summary>The capacity of a leaf in a tree of several nodes. With its header, such a leaf exactly fills a 920-byte slab block.</summary>
     public const int LeafCapacity = 64;
 
     /// <summary>The most children of a branch, which then fills the same 920-byte slab block as a leaf.</summary>
@@ -179,7 +179,7 @@ internal unsafe struct TreeNode
         }
     }
 
-    /// <summary>Takes this leaf out of the row of leaves.</summary>
+    /// <summary>Removes this leaf from the tree's linked list of leaves.</summary>
     public readonly void Unlink()
     {
         if (Previous != null)

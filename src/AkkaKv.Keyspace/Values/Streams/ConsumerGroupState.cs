@@ -4,9 +4,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>
-/// The state of a consumer group, as the value of an element whose key is the group's name. The element does not move while the group is there.
-/// </summary>
+/// <summary>The state of a consumer group, stored in a hash table entry under the group's name. That entry never moves in memory while the group exists.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ConsumerGroupState
 {
@@ -33,7 +31,7 @@ internal unsafe struct ConsumerGroupState
     /// <summary>The consumers by name: a <see cref="ConsumerState"/> each.</summary>
     public TableRoot Consumers;
 
-    /// <summary>Bytes of the heap that the group takes beside its element.</summary>
+    /// <summary>Bytes of heap memory that the consumer group takes, excluding its own hash table entry.</summary>
     public long Bytes;
 
     /// <summary>Whether <see cref="ByTime"/> is kept: from the first XREADGROUP CLAIM on, so that other groups do not pay for it.</summary>
@@ -140,9 +138,7 @@ internal unsafe struct ConsumerGroupState
     }
 }
 
-/// <summary>
-/// The state of a consumer, as the value of an element whose key is the consumer's name. The element does not move while the consumer is there.
-/// </summary>
+/// <summary>The state of a stream consumer, stored in a hash table entry under the consumer's name. That entry never moves in memory while the consumer exists.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ConsumerState
 {

@@ -25,7 +25,7 @@ public static class StreamAccess
         return true;
     }
 
-    /// <summary>Adds a new key with an empty stream; unlike other values it may stay so.</summary>
+    /// <summary>Adds a new key with an empty stream. Unlike other collections, a stream may stay empty.</summary>
     public static unsafe StreamEditor CreateStream(this Database database, ReadOnlySpan<byte> key)
     {
         var root = default(StreamRoot);

@@ -319,7 +319,7 @@ public readonly unsafe ref struct StreamEditor
         SetCounts(block.Buffer, count - 1, deleted + 1);
     }
 
-    /// <summary>Gives a node, if there is one, to the snapshots that walk the stream and have not seen it.</summary>
+    /// <summary>Lets the running snapshots that have not visited a stream node copy it before it changes. Does nothing if the cursor is at no node.</summary>
     private void BeforeChange(IdTreeCursor position)
     {
         if (Root->SnapshotLink != 0 && position.Exists)

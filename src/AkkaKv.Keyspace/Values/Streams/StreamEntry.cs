@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>An entry of a stream, viewed without copying; valid until the stream's entries change. It can be gone through for its fields.</summary>
+/// <summary>An entry of a stream, viewed without copying; valid until the stream's entries change. Enumerating it yields its fields.</summary>
 public readonly ref struct StreamEntry
 {
     private readonly StreamNode _node;

@@ -210,7 +210,7 @@ public readonly unsafe ref struct StreamGroupEditor
         return new IdlePendingEntries(group.State, timeMs);
     }
 
-    /// <summary>Takes a pending entry out of the trees that are ordered by time, and if asked out of its consumer's.</summary>
+    /// <summary>Removes a pending entry from the group's time-ordered indexes, and optionally from its consumer's pending entries.</summary>
     private void Unlink(StreamGroup group, PendingEntryState* state, bool fromConsumer)
     {
         if (state->Consumer == null)

@@ -68,9 +68,7 @@ public readonly unsafe ref struct StreamProducerEditor
         Root->Duplicates = duplicates;
     }
 
-    /// <summary>
-    /// Records an id as its producer's newest, in place of an earlier record of it, and evicts the oldest if there are too many. The stream must have limits.
-    /// </summary>
+    /// <summary>Stores an idempotent id as its producer's newest, replacing an earlier occurrence of that id, and evicts the oldest id if there are too many. The stream's idempotency limits must be set.</summary>
     public void Record(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name, StreamId entryId)
     {
         Debug.Assert(Root != null && Root->MaxSize > 0);
@@ -115,7 +113,7 @@ public readonly unsafe ref struct StreamProducerEditor
         }
     }
 
-    /// <summary>Removes some expired ids of the producer that is due first. The stream must be due.</summary>
+    /// <summary>Removes some expired idempotent ids of the producer whose ids expire first. Call only once the stream's next expiry time has been reached.</summary>
     internal void ExpireSome(long nowMs, int budget)
     {
         var element = new EntryBlock(ByExpiry.First.Value);

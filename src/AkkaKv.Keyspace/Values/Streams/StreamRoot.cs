@@ -38,7 +38,7 @@ internal unsafe struct StreamRoot
     /// <summary>Bytes of the heap that the stream takes.</summary>
     public long Bytes;
 
-    /// <summary>The link number in <see cref="Snapshots.LargeValueSnapshotRegistry"/> while snapshots walk the stream; otherwise 0.</summary>
+    /// <summary>The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over the stream; 0 if there are none.</summary>
     public uint SnapshotLink;
 
     /// <summary>Frees part of a stream; see <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
@@ -125,7 +125,7 @@ internal unsafe struct StreamRoot
         return entry;
     }
 
-    /// <summary>Sets one snapshot's bit in the marks of the nodes, groups, consumers and producers.</summary>
+    /// <summary>Sets one snapshot's visited bit in all of the stream's nodes, groups, consumers and producers.</summary>
     public static void MarkAll(StreamRoot* root, byte bit, byte marks)
     {
         for (var position = new IdTree(&root->Nodes, null).First; position.Exists; position = position.Next)

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>A stream for reading without a copy. Valid until the next change to its database, but for changes of groups.</summary>
+/// <summary>A read-only view of a stream. Valid until the next change to its database; changes to consumer groups do not invalidate it.</summary>
 public readonly unsafe ref struct StreamView
 {
     private readonly EntryBlock _block;
@@ -135,9 +135,7 @@ public readonly unsafe ref struct StreamView
     /// <summary>Whether an entry at or after this id was deleted. If so, counting entries from there does not give the number ever added.</summary>
     public bool HasDeletedFrom(StreamId id) => Length > 0 && MaxDeletedId != StreamId.Min && FirstId <= MaxDeletedId && id <= MaxDeletedId;
 
-    /// <summary>
-    /// How many entries were ever added up to an id, where that can be told without counting; otherwise <see cref="StreamGroup.UnknownRead"/>.
-    /// </summary>
+    /// <summary>How many entries were ever added to the stream up to an id, if the stream's metadata determines that; otherwise <see cref="StreamGroup.UnknownRead"/>.</summary>
     public long AddedUpTo(StreamId id)
     {
         if (EntriesAdded == 0)

@@ -129,14 +129,14 @@ public static class TDigestEstimates
         return weight == 0 ? digest.Quantile(lowFraction) : sum / weight;
     }
 
-    /// <summary>A single observation holds half a rank on either side of its middle, where nothing is interpolated.</summary>
+    /// <summary>The rank distance on either side of a centroid's mean within which no interpolation happens: 0.5 for a single observation, otherwise 0.</summary>
     private static double ExactHalf(Centroid centroid) => centroid.Weight == 1 ? 0.5 : 0;
 
     /// <summary>The weight between the least or greatest observation and a value that lies before the outermost mean.</summary>
     private static double WeightInTail(double value, double extreme, Centroid outermost) =>
         value == extreme ? 0.5 : 1 + Scale((outermost.Weight / 2) - 1, extreme, value, outermost.Mean);
 
-    /// <summary>The part of <paramref name="weight"/> that corresponds to how far a value is on the way between two others.</summary>
+    /// <summary>Linear interpolation: scales <paramref name="weight"/> by the relative position of a value between two others.</summary>
     private static double Scale(double weight, double from, double value, double to) => double.IsFinite(weight * (to - from))
         ? weight * (value - from) / (to - from)
         : weight * (((value / 2) - (from / 2)) / ((to / 2) - (from / 2)));

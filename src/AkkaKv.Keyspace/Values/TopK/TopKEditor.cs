@@ -112,7 +112,7 @@ public readonly ref struct TopKEditor
         heap[position] = moving;
     }
 
-    /// <summary>When the text buffer is full, drops the expelled items from it. The spare room left amortises the next pass over the leaders.</summary>
+    /// <summary>When the top-k list's text buffer is full, removes the text of expelled items from it. Spare room is left, so that this pass over all listed items is rare.</summary>
     private void MakeRoom(int bytes)
     {
         var list = View;

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.TopK;
 
-/// <summary>The start of a top-k list in memory. The buckets follow it row by row, then the heap of leaders, then the text of their items.</summary>
+/// <summary>The header of a top-k list in memory. It is followed by the buckets row by row, the min-heap of the top k items, and the text of those items.</summary>
 [StructLayout(LayoutKind.Sequential, Size = Size)]
 internal struct TopKHeader
 {
@@ -38,10 +38,7 @@ internal record struct TopKHeapItem(uint Fingerprint, uint Count, int TextStart,
     public readonly bool IsVacant => Length == 0 && Fingerprint == 0;
 }
 
-/// <summary>
-/// A leader as files have it: the memory of a struct of 64-bit Redis. Redis replaces the pointer when it loads one, and never reads the padding,
-/// so the padding of the first leader carries <see cref="TopKHeader.Additions"/>.
-/// </summary>
+/// <summary>An item of the top-k heap as RDB files store it: the raw bytes of a C struct in 64-bit Redis. Redis overwrites the pointer on loading and never reads the padding, so the first item's padding carries <see cref="TopKHeader.Additions"/>.</summary>
 internal record struct RdbTopKHeapItem(uint Fingerprint, uint Length, ulong Pointer, uint Count, uint Padding)
 {
     public const int Size = 24;

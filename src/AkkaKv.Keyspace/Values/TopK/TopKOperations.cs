@@ -4,10 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.TopK;
 
-/// <summary>
-/// The operations of top-k lists. Files hold k, the width, the depth, the decay, the buckets as one string, the leaders as another, and then each
-/// leader's item with a zero byte after it.
-/// </summary>
+/// <summary>The operations of top-k lists. RDB files hold k, the width, the depth, the decay, the buckets as one string, the heap of the top k items as another, and then each item's text followed by a zero byte.</summary>
 internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 0)
 {
     public override DataType Type => DataType.TopK;
@@ -55,7 +52,7 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         }
     }
 
-    /// <summary>Each Redis draws its own random numbers for an addition, so only the parameters stay equal.</summary>
+    /// <summary>A Redis master and its replica draw different random numbers when they add an item, so only the top-k list's parameters are digested.</summary>
     internal override void DigestReplicated(Entry entry, ref ValueDigest digest)
     {
         var list = new TopKView(entry);

@@ -1,18 +1,18 @@
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>Where a type writes the commands that make a value on another server.</summary>
+/// <summary>The output for the commands that recreate a value on another server.</summary>
 internal interface ICommandOutput
 {
     /// <summary>The writer for commands that are sent unchanged, without batching.</summary>
     ICommandWriter Commands { get; }
 
-    /// <summary>Takes commands that must follow the one that adds the next element of the batch.</summary>
+    /// <summary>The writer for commands that must be sent after the batched command that will contain the next element.</summary>
     ICommandWriter AfterBatch { get; }
 
     /// <summary>Writes a whole key as one RESTORE of what <see cref="TypeOperations.Save"/> writes.</summary>
     void Restore(Entry entry);
 
-    /// <summary>Names the command that adds the elements of the current large value, many at a time: it gets the key, then a batch of elements.</summary>
+    /// <summary>Sets the command, such as SADD, that adds the current large value's elements in batches. Its arguments are the key and then a batch of elements.</summary>
     void BeginBatches(ReadOnlySpan<byte> command);
 
     /// <summary>Adds an element of one argument to the batch.</summary>

@@ -3,10 +3,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>
-/// The memory of a type whose values can be structures: the root is the value in the key's block, and everything else lies in blocks of the same heap.
-/// These are called only for an entry that <see cref="EntryBlock.IsStructured"/>.
-/// </summary>
+/// <summary>The memory operations of a type whose values can span many blocks. The key's block holds the value's root, and the rest is in other blocks of the same heap. These are called only for an entry that <see cref="EntryBlock.IsStructured"/>.</summary>
 internal unsafe interface IStructureOperations
 {
     /// <summary>
@@ -15,9 +12,7 @@ internal unsafe interface IStructureOperations
     /// </summary>
     bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget);
 
-    /// <summary>
-    /// Gives <paramref name="copy"/>, whose root is a bytewise copy of <paramref name="entry"/>'s, blocks of its own in <paramref name="heap"/>.
-    /// </summary>
+    /// <summary>Completes a deep copy. The root of <paramref name="copy"/> starts as a bytewise copy of the root of <paramref name="entry"/>, and gets its own copies of all further blocks in <paramref name="heap"/>.</summary>
     void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher);
 
     /// <summary>Bytes of native memory that the structure takes beside its root.</summary>

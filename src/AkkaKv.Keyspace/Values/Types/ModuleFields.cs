@@ -55,7 +55,7 @@ internal sealed class ModuleFields(int version)
     private const int ChunkBytesMax = 1024 * 1024;
     private const int MoreBit = 0x80;
 
-    // A chunk is dropped as soon as its last field is taken. Fields are added to the last one, which is not in the queue.
+    // The full chunks of encoded fields; each is dropped as soon as its last field is read. The chunk that is still being filled is not in this queue.
     private readonly Queue<ReadOnlyMemory<byte>> _fullChunks = new();
     private byte[] _lastChunk = [];
     private int _lastLength;

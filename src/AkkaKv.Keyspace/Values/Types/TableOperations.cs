@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>The base of hashes, sets and sorted sets: a large value is a hash table of elements, and snapshots walk that table.</summary>
+/// <summary>The base class for the operations of hashes, sets and sorted sets. A large value of these types is a hash table of elements, over which snapshots iterate.</summary>
 internal abstract unsafe class TableOperations : TypeOperations, IPartOperations, IIncrementalCommandRewriter
 {
     // Snapshots visit a table of this many elements in parts. A smaller table is copied or visited whole, which is too quick to delay requests.

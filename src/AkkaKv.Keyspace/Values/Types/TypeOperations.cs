@@ -43,7 +43,7 @@ public abstract class TypeOperations
     /// <summary>Whether the value has left its compact encoding; it does not return to that when it shrinks.</summary>
     internal abstract bool IsExpanded(Entry entry);
 
-    /// <summary>Converts a moved value out of its compact encoding to match the original. Does nothing if clients cannot tell the difference.</summary>
+    /// <summary>Converts a value that was migrated from another server out of its compact encoding, to match its encoding on that server. Does nothing if clients cannot tell the difference.</summary>
     internal abstract void Expand(Database database, Entry entry);
 
     /// <summary>Adds the content of the value to a digest, as Redis does (debug.c).</summary>
@@ -55,6 +55,6 @@ public abstract class TypeOperations
     /// <summary>Writes the value as RDB files and DUMP have it. The entry may be one of a snapshot.</summary>
     internal abstract void Save(Entry entry, IValueOutput output);
 
-    /// <summary>Writes the commands that make the key, with its expiry, on another server, where it may exist with another value.</summary>
+    /// <summary>Writes the commands that recreate the key, with its expiry, on another server. The key may already exist there with another value.</summary>
     internal abstract void Rewrite(Entry entry, ICommandOutput output);
 }

@@ -9,7 +9,7 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// <param name="IsExact">Whether the search compares the query with all elements instead of using the graph.</param>
 public readonly record struct SearchLimits(int Count, int Ef, long Effort, bool IsExact);
 
-/// <summary>Gets the elements that a <see cref="IncrementalVectorSearch"/> meets.</summary>
+/// <summary>Collects the elements that an <see cref="IncrementalVectorSearch"/> finds.</summary>
 public interface IMatchCollector
 {
     /// <summary>Whether an element of this rank could be among the results. A lower rank is a nearer element.</summary>
@@ -34,7 +34,7 @@ public sealed unsafe class IncrementalVectorSearch : INodeLabels
     // The graph search's state; null for an exact search, which compares all elements.
     private readonly IncrementalGraphSearch? _walk;
 
-    // The ids below this are still to be compared. They are taken from the top, because a removal only ever gives a node a lower id.
+    // An exact search has yet to compare the nodes with ids below this. It goes from high ids to low, so that it misses no node: a removal only ever gives another node a lower id.
     private int _idsLeft = int.MaxValue;
 
     /// <summary>Begins a search. The query has the set's <see cref="VectorSetShape.Dimensions"/>.</summary>

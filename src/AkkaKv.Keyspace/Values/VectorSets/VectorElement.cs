@@ -64,7 +64,7 @@ public readonly unsafe ref struct VectorMatches
     /// <summary>The number of matches that the vector search found.</summary>
     public int Count => _candidates.Length;
 
-    /// <summary>Whether the search has ended because it could follow no more links.</summary>
+    /// <summary>Whether the vector search stopped at its limit on the number of elements whose links it follows.</summary>
     public bool HasUsedUpEffort { get; internal init; }
 
     /// <summary>The vector set element of the search match at an index.</summary>

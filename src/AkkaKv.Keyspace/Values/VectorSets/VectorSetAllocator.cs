@@ -4,16 +4,14 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>
-/// Takes and frees the blocks of a vector set. The caller keeps <see cref="VectorSetRoot.Bytes"/>. The struct is a stateless handle to a root.
-/// </summary>
+/// <summary>Allocates and frees the memory blocks of a vector set. The caller updates <see cref="VectorSetRoot.Bytes"/>. The struct is a stateless handle to a root.</summary>
 internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHeap heap)
 {
     public GraphEditor Graph => new(&root->Graph, heap);
 
     private CountedTree Names => new(&root->Names, heap);
 
-    /// <summary>Gives a node that is not yet part of the graph a name that the set does not have. If memory runs out, the node is freed.</summary>
+    /// <summary>Adds a new element name to the vector set for a node that is not yet part of the graph. If memory runs out, the node is freed.</summary>
     public void AddName(GraphNode* node, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes)
     {
         try
@@ -50,7 +48,7 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHe
         Graph.Remove(node);
     }
 
-    /// <summary>Gives a root, which is a bytewise copy of <paramref name="source"/>, blocks of its own. If memory runs out, it has none.</summary>
+    /// <summary>Completes a deep copy of a vector set: the root starts as a bytewise copy of <paramref name="source"/> and gets its own blocks. If memory runs out, the copy is left without any blocks.</summary>
     public void CopyFrom(VectorSetRoot* source)
     {
         root->Names = default;

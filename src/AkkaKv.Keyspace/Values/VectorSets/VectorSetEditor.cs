@@ -72,7 +72,7 @@ public readonly unsafe struct VectorSetEditor
         return true;
     }
 
-    /// <summary>Adds a new element with the links it had, from a record that <see cref="VectorSetElementRecord.Fits"/> the set.</summary>
+    /// <summary>Adds a migrated element with its original graph links, from a VLOAD record that has passed <see cref="VectorSetElementRecord.Fits"/>.</summary>
     internal void Append(ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, VectorSetElementRecord record)
     {
         using var change = new EditScope(_location);

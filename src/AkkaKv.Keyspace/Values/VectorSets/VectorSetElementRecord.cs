@@ -26,11 +26,11 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
 
     private ReadOnlySpan<VectorRecordLink> Links => MemoryMarshal.Cast<byte, VectorRecordLink>(_bytes[(sizeof(VectorRecordHeader) + Format.Bytes)..]);
 
-    /// <summary>Bytes that are enough for any record of a format.</summary>
+    /// <summary>The maximum size in bytes of a VLOAD record for vectors of this format.</summary>
     public static int BytesMax(VectorFormat format) =>
         sizeof(VectorRecordHeader) + format.Bytes + ((GraphRoot.LevelMax + 1) * GraphRoot.LinksMax * sizeof(VectorRecordLink));
 
-    /// <summary>Writes the record of a node, and returns its length.</summary>
+    /// <summary>Encodes a graph node as a VLOAD record, and returns the record's length.</summary>
     public static int Write(VectorSetRoot* set, GraphNode* node, Span<byte> record)
     {
         var shape = set->Shape;
@@ -55,7 +55,7 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
         return length;
     }
 
-    /// <summary>Whether the record is well formed and is the next one for a set, whose shape is valid.</summary>
+    /// <summary>Whether the VLOAD record is well formed and describes the next element of the vector set. The set's parameters must be valid.</summary>
     public bool Fits(VectorSetRoot* set)
     {
         if (Shape != set->Shape || Head.Id != set->Graph.Count || Head.Level > GraphRoot.LevelMax)

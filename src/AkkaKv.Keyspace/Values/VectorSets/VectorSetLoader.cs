@@ -141,7 +141,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
         var graph = &set->Graph;
         var savedIds = CollectionsMarshal.AsSpan(_savedIds);
 
-        // Nodes get their ids in the order of the saved ones, which keeps the ids of a set that this server has saved.
+        // Graph nodes are numbered in the order of their ids in the file, so a vector set that this server saved keeps its ids.
         var nodes = new Span<nint>(graph->Nodes, graph->Count);
         savedIds.Sort(nodes);
         var starts = new int[graph->Count];

@@ -96,7 +96,7 @@ public readonly unsafe ref struct VectorSetView
 
     private VectorElement ElementOf(TreeCursor cursor) => new(&_root->Graph, VectorSetElementData.Of(cursor.Element)->Node);
 
-    /// <summary>Lets the graph ask an <see cref="IAttributeFilter"/>.</summary>
+    /// <summary>Adapts an <see cref="IAttributeFilter"/> to the node filter that a graph search takes.</summary>
     internal readonly struct AttributeNodeFilter(IAttributeFilter filter) : INodeFilter
     {
         public bool Accepts(GraphNode* node) => VectorSetElementData.Of(node)->Attributes is { IsEmpty: false } attributes && filter.Accepts(attributes);

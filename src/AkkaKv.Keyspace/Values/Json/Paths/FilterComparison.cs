@@ -65,7 +65,7 @@ internal readonly ref struct FilterOperand
 /// </summary>
 internal sealed class FilterComparison(PathBudget budget)
 {
-    /// <summary>This many bytes of a string or a name count as one step.</summary>
+    /// <summary>Comparing this many bytes of a string or a name costs one step of the JSON path's evaluation budget.</summary>
     public const int BytesPerStep = 32;
 
     private readonly PatternCache _patterns = new(budget);

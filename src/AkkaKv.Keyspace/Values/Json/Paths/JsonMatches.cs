@@ -23,7 +23,7 @@ public sealed class JsonMatches
     /// <summary>The number of values that the JSON path matched.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The size of the matches in cells; see <see cref="JsonPathLimits.CellsBase"/>.</summary>
+    /// <summary>The total size of the JSON path's matches, in the accounting units of <see cref="JsonPathLimits.CellsBase"/>.</summary>
     internal long Cells => ((long)Count * JsonPathLimits.MatchCells) + _positionCount;
 
     /// <summary>The JSON value of the path match at an index.</summary>
@@ -78,10 +78,7 @@ public sealed class JsonMatches
         return order[Math.Max(kept, 0)..];
     }
 
-    /// <summary>
-    /// The outermost matches for their removal: siblings follow each other in the document's order, and their parents come in edit order. The root must not be
-    /// one.
-    /// </summary>
+    /// <summary>The indexes of the matches that are not nested inside another match, ordered for removal: siblings are adjacent and in document order, and their parents are in the order of <see cref="InEditOrder"/>. The document's root must not be a match.</summary>
     public ReadOnlySpan<int> OutermostByParent()
     {
         Span<int> order = OutermostInEditOrder();

@@ -8,7 +8,7 @@ public sealed class JsonNamedLocations
     private const int KeptLength = 4096;
     private const int IsElement = -1;
 
-    // A member has the start and the length of its name; an element has its index.
+    // The steps of the stored JSON locations: for an object member the offset and length of its name, for an array element its index.
     private readonly List<(int Start, int Length)> _steps = [];
     private readonly List<int> _ends = [];
     private readonly List<byte> _names = [];

@@ -9,14 +9,14 @@ public sealed class JsonPathEvaluator
 {
     private const int KeptTerms = 1024;
 
-    /// <summary>The depth of a walk that finds the values of a filter's term, and so has no location.</summary>
+    /// <summary>The depth value that is passed while a filter's operand is evaluated. It means that no location is tracked.</summary>
     private const int InTerm = -1;
 
     private readonly PathBudget _budget = new();
     private readonly FilterComparison _comparison;
     private readonly int[] _location = new int[JsonLimits.DepthMax + 1];
 
-    // The values of the terms that are being compared, as a stack.
+    // A stack of the values of the filter operands that are being compared.
     private readonly List<JsonValue> _terms = [];
     private JsonValue _document;
     private JsonPath _path = new();
@@ -292,7 +292,7 @@ public sealed class JsonPathEvaluator
         return isNegated;
     }
 
-    /// <summary>Counts the values of a term, and pushes those that lie in the document.</summary>
+    /// <summary>Evaluates a filter operand and returns its number of values. Values from the document, unlike literals, are pushed onto the operand stack.</summary>
     private int Evaluate(int at, JsonValue current)
     {
         ref readonly PathNode term = ref _path.Nodes[at];

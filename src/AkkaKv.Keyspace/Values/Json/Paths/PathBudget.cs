@@ -40,7 +40,7 @@ internal sealed class PathBudget
         (_stepsBase, _stepsLeft) = (stepsBase, isLimited ? stepsBase : long.MaxValue);
     }
 
-    /// <summary>Switches to another document with the steps that are left.</summary>
+    /// <summary>Switches the JSON path's step budget to another document, keeping the unspent steps.</summary>
     public void Continue(JsonValue document) => (_document, _isMeasured, _textSize) = (document, HasFailed, 0);
 
     /// <summary>

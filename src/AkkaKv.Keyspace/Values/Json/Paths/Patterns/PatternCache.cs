@@ -3,10 +3,7 @@ using System.Text;
 namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 
 /// <summary>Caches the compiled regular expressions that JSON path filters have used most recently.</summary>
-/// <remarks>
-/// A pattern is charged for its compilation at its first use in a command, also if it is still there from an earlier one: the outcome of a command
-/// must not depend on what the server has done before.
-/// </remarks>
+/// <remarks>A regular expression's compilation cost is charged to the step budget at its first use in each command, even if it is already cached. The outcome of a command must not depend on the commands before it.</remarks>
 internal sealed class PatternCache(PathBudget budget)
 {
     private const int Capacity = 16;
