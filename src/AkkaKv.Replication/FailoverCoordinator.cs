@@ -108,7 +108,7 @@ public sealed class FailoverCoordinator
         }
     }
 
-    /// <summary>Cancels the failover, because a higher authority has assigned this node a role.</summary>
+    /// <summary>Cancels the planned failover, because this node has been assigned a role from outside, which takes precedence.</summary>
     public void Drop(List<FailoverEffect> outbox)
     {
         if (!IsUnderWay)

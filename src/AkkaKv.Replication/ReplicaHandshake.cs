@@ -4,7 +4,7 @@ using System.Text;
 
 namespace AkkaKv.Replication;
 
-/// <summary>The options that a replica sent with REPLCONF before it asked for the stream.</summary>
+/// <summary>The options that a replica sent with REPLCONF before its PSYNC or SYNC.</summary>
 public sealed class ReplicaHandshake
 {
     private const int AddressLengthMax = 255;
@@ -48,7 +48,7 @@ public sealed class ReplicaHandshake
     /// <summary>Whether the replica accepts a new replication id in a partial resynchronisation ("capa psync2").</summary>
     public bool UnderstandsPsync2 { get; private set; }
 
-    /// <summary>Whether the replica keeps the newer state of streams ("capa stream-state", AkkaKv's own).</summary>
+    /// <summary>Whether the replica keeps the state that newer Redis versions added to the stream data type ("capa stream-state", AkkaKv's own).</summary>
     public bool UnderstandsStreamState { get; private set; }
 
     /// <summary>Whether the replica has the types of the built-in modules ("capa module-types", AkkaKv's own).</summary>

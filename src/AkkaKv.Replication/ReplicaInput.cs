@@ -21,7 +21,7 @@ public abstract record ReplicaInput
     /// <summary>The replica's PSYNC is refused with this error.</summary>
     public sealed record PsyncRefused(string Error) : ReplicaInput;
 
-    /// <summary>The next command in the stream is one that the replica does not understand.</summary>
+    /// <summary>The next command in the replication stream is one that the replica does not understand.</summary>
     public sealed record UnsupportedCommand : ReplicaInput
     {
         public static readonly UnsupportedCommand Instance = new();

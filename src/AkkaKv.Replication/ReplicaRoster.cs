@@ -50,7 +50,7 @@ public sealed class ReplicaRoster
         member.AckedAt = now;
     }
 
-    /// <summary>The replica has confirmed the stream up to <paramref name="offset"/>.</summary>
+    /// <summary>Records that a replica has acknowledged the replication stream up to <paramref name="offset"/>.</summary>
     public void Acknowledge(long number, long offset, long now)
     {
         if (Find(number) is not { } member)
@@ -66,7 +66,7 @@ public sealed class ReplicaRoster
         }
     }
 
-    /// <summary>The replica has fsynced the stream up to <paramref name="offset"/>.</summary>
+    /// <summary>Records that a replica has fsynced the replication stream up to <paramref name="offset"/>.</summary>
     public void AcknowledgeFsync(long number, long offset)
     {
         if (Find(number) is { } member)

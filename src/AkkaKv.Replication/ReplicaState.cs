@@ -9,7 +9,7 @@ public enum ReplicaState
     /// <summary>The snapshot is being sent to the replica.</summary>
     ReceivesSnapshot,
 
-    /// <summary>The replica receives the stream, or is about to.</summary>
+    /// <summary>The replica receives the replication stream, or is about to.</summary>
     Online,
 
     /// <summary>The replica's link is closed or being closed.</summary>

@@ -13,7 +13,7 @@ namespace AkkaKv.Replication;
 /// </remarks>
 public sealed class ReplicationBuffer
 {
-    /// <summary>Bytes per block: small enough that trimming is exact to a few percent of a backlog, large enough that a send is one piece.</summary>
+    /// <summary>Bytes per block of the replication buffer: small enough that the backlog is trimmed to within a few percent of its size, large enough that a send usually needs only one block.</summary>
     public const int BlockSize = NativeBlock.Size;
 
     /// <summary>Redis's default for repl-backlog-size.</summary>
@@ -23,7 +23,7 @@ public sealed class ReplicationBuffer
 
     private readonly List<ReplicationCursor> _cursors = [];
 
-    /// <summary>Dropped blocks that a reader which was cut off may still be sending.</summary>
+    /// <summary>Blocks dropped from the backlog that a reader may still be sending, although it was cut off for lagging.</summary>
     private readonly List<ReplicationBlock> _left = [];
 
     private ReplicationBlock? _head;
@@ -34,7 +34,7 @@ public sealed class ReplicationBuffer
     private int _overrunCount;
     private long _sizeMax = DefaultSizeMax;
 
-    /// <summary>The number of blocks, from the head on, that a cut-off reader can still reach.</summary>
+    /// <summary>The number of blocks, from the oldest on, that a reader can still access after it was cut off for lagging.</summary>
     private int _reachableCount;
 
     /// <summary>The minimum history to keep, in bytes (repl-backlog-size). Lowering it frees memory at once.</summary>
@@ -102,7 +102,7 @@ public sealed class ReplicationBuffer
         _freeCount = 0;
     }
 
-    /// <summary>Adds bytes to the stream; they are visible to readers when the call returns. Without history they are not counted either.</summary>
+    /// <summary>Adds bytes to the replication stream; they are visible to readers when the call returns. While no backlog is kept, the bytes are dropped and the offset does not advance.</summary>
     public void Append(ReadOnlySpan<byte> bytes)
     {
         if (_tail is null)

@@ -12,7 +12,7 @@ public sealed class ReplicationCursor
     private long _heldStart;
     private bool _isReleased;
 
-    /// <summary>The newest block when the cursor was cut off. Later blocks are reused without regard to this reader.</summary>
+    /// <summary>The newest block at the time the cursor was cut off (for example for lagging too far). Later blocks are reused without regard to this reader.</summary>
     private ReplicationBlock? _lastBlock;
 
     internal ReplicationCursor(ReplicationBlock block, long offset, long lagMax)
@@ -116,7 +116,7 @@ public sealed class ReplicationCursor
 
     internal bool TryRelease() => !_isReleased && (_isReleased = true);
 
-    /// <summary>Read Next first: a reader that sees a block added after the cut-off then also sees the cut-off.</summary>
+    /// <summary>Read Next before the cut-off marker: a reader that sees a block added after it was cut off then also sees that it was cut off.</summary>
     private ReplicationBlock? After(ReplicationBlock block) => block.Next is { } next && block != Volatile.Read(ref _lastBlock) ? next : null;
 
     private void MoveToUnread()

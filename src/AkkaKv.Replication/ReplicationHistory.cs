@@ -25,7 +25,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     /// <summary>master_replid2: the id before the last promotion, or none.</summary>
     public ReplicationId SecondId { get; private set; }
 
-    /// <summary>second_repl_offset: the first offset that <see cref="SecondId"/> does not vouch for, or <see cref="NoSecondOffset"/>.</summary>
+    /// <summary>second_repl_offset: the first offset for which <see cref="SecondId"/> is not valid, or <see cref="NoSecondOffset"/>.</summary>
     public long SecondOffset { get; private set; } = NoSecondOffset;
 
     /// <summary>master_repl_offset: on a master the bytes produced, on a replica the bytes applied.</summary>

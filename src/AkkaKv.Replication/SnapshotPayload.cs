@@ -1,12 +1,9 @@
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// Finds the end of an RDB in the bytes of a link: after a given length, or at a forty-character mark. Bytes that may be the
-/// beginning of the mark are held back until it is clear that they are not.
-/// </summary>
+/// <summary>Finds the end of an RDB in the bytes received from a master: after a given length, or at a forty-character delimiter. Bytes that may be the beginning of the delimiter are held back until it is clear that they are not.</summary>
 public sealed class SnapshotPayload
 {
-    /// <summary>The length of the mark that ends a streamed RDB, in characters.</summary>
+    /// <summary>The length of the delimiter that ends a streamed RDB, in characters.</summary>
     public const int MarkLength = 40;
 
     private readonly byte[]? _mark;

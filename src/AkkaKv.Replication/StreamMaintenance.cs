@@ -3,7 +3,7 @@ namespace AkkaKv.Replication;
 /// <summary>An action that a <see cref="StreamMaintenance"/> asks its host to perform.</summary>
 public enum StreamMaintenanceEffect
 {
-    /// <summary>Append PING to the stream, so that replicas see that the link lives.</summary>
+    /// <summary>Append PING to the replication stream, so that replicas see that the link is alive.</summary>
     AppendPing,
 
     /// <summary>Drop the backlog, because no replica has reconnected in time (<see cref="ReplicationHistory.StopBacklog"/>).</summary>
@@ -73,7 +73,7 @@ public sealed class StreamMaintenance(long pingPeriodMs = 10_000, long backlogTt
     }
 }
 
-/// <summary>Commands that the master itself puts into the stream.</summary>
+/// <summary>Commands that the master itself puts into the replication stream.</summary>
 public static class ReplicationStreamCommands
 {
     public static ReadOnlySpan<byte> Ping => "*1\r\n$4\r\nPING\r\n"u8;

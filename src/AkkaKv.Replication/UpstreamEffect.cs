@@ -55,13 +55,13 @@ public abstract record UpstreamEffect
     /// <summary>The node that was asked to take over has done so, or refuses; it is not asked again.</summary>
     public sealed record FailoverAnswered(bool Accepted) : UpstreamEffect;
 
-    /// <summary>The stream has begun: bytes that <see cref="UpstreamLink.Receive"/> does not consume are commands.</summary>
+    /// <summary>The replication stream has begun: bytes that <see cref="UpstreamLink.Receive"/> does not consume are commands.</summary>
     public sealed record LinkUp : UpstreamEffect
     {
         public static readonly LinkUp Instance = new();
     }
 
-    /// <summary>The stream has stopped. Discard any incomplete command or transaction; the master sends it again.</summary>
+    /// <summary>The replication stream has stopped. Discard any incomplete command or transaction; the master sends it again.</summary>
     public sealed record LinkDown(string Reason) : UpstreamEffect;
 
     /// <summary>Write a message about the link to the master to the log.</summary>

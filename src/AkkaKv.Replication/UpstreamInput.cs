@@ -38,7 +38,7 @@ public abstract record UpstreamInput
     /// <summary>The connection to the master could not be established, or was lost.</summary>
     public sealed record DisconnectedFromMaster(string Reason) : UpstreamInput;
 
-    /// <summary>The snapshot is now this node's data, and its history the master's.</summary>
+    /// <summary>The snapshot was loaded: this node now has the master's data and replication history.</summary>
     public sealed record LoadCompleted : UpstreamInput
     {
         public static readonly LoadCompleted Instance = new();
@@ -60,7 +60,7 @@ public abstract record UpstreamInput
     /// <summary>The replica has applied the replication stream up to this offset.</summary>
     public sealed record OffsetApplied(long Offset) : UpstreamInput;
 
-    /// <summary>The stream contained REPLCONF GETACK after this offset.</summary>
+    /// <summary>The master has requested an acknowledgement (REPLCONF GETACK) after this replication offset.</summary>
     public sealed record AckRequested(long Offset) : UpstreamInput;
 
     /// <summary>

@@ -124,11 +124,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
     }
 
-    /// <summary>
-    /// Takes bytes from the master and returns how many of them it used. When it used none while <see cref="UpstreamState.Streaming"/>,
-    /// they are commands for the host. When it used fewer than all, the host performs the effects and offers the rest again; in
-    /// <see cref="UpstreamState.Loading"/> only after it has said how the load ended.
-    /// </summary>
+    /// <summary>Consumes bytes from the master and returns how many were consumed. If none were consumed while <see cref="UpstreamState.Streaming"/>, the bytes are commands for the caller to execute. If only some were, the caller performs the effects and passes the rest again; in <see cref="UpstreamState.Loading"/> only after reporting the result of the load.</summary>
     public int Receive(long now, ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
     {
         if (!IsConnected)

@@ -11,7 +11,7 @@ public enum RouterErrorKind
     /// <summary>A write was sent and never answered.</summary>
     UnknownOutcome,
 
-    /// <summary>A request could not be repeated in order.</summary>
+    /// <summary>A request could not be retried, because a later write of the same client may already have been executed.</summary>
     Overtaken,
 
     /// <summary>The slot's new owner was not known in time.</summary>

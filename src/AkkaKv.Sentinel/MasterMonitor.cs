@@ -83,7 +83,7 @@ public sealed class MasterMonitor
     /// <summary>The master's name.</summary>
     public string Name => State.Settings.Name;
 
-    /// <summary>The beacons of the sentinel's machine; null: it cannot observe a master's exit itself.</summary>
+    /// <summary>Detects the exit of a master process on the sentinel's own machine; null if the sentinel cannot observe that itself.</summary>
     public IProcessLivenessBeacons? Beacons
     {
         get => State.Beacons;
@@ -360,7 +360,7 @@ public sealed class MasterMonitor
             _objective.Check();
         }
 
-        // At the end of a failover the new master is judged in the same step, hence the second round.
+        // Loop twice, so that when a failover ends the new master is checked in the same step.
         for (var round = 0; round < 2; round++)
         {
             if (!Failover.IsRunning)

@@ -82,7 +82,7 @@ internal sealed class MonitorState
     /// <summary>Since when the persisted state says that a node other than the master has a lease; null if it does not.</summary>
     public long? PromisedElsewhereSince { get; set; }
 
-    /// <summary>Which master had the last epoch of a quorum.</summary>
+    /// <summary>The last master epoch granted in a shard with a quorum, and the master that got it.</summary>
     public MasterEpoch MasterEpoch { get; set; } = MasterEpoch.None;
 
     public bool InTilt { get; set; }
@@ -101,7 +101,7 @@ internal sealed class MonitorState
     /// <summary>The interval between PINGs to an instance.</summary>
     public long PingPeriodMs => Math.Clamp(Settings.DownAfterMs / 5, 10, Timings.PingPeriodMs);
 
-    /// <summary>The next <see cref="AlignedPeriod"/>, aligned to the host's clock, which all monitors share.</summary>
+    /// <summary>The next time at which periodic work is due, aligned to the host's clock, which all monitors share; see <see cref="AlignedPeriod"/>.</summary>
     public long NextBeat(long last, long periodMs) => AlignedPeriod.After(last - AheadOfHostMs, periodMs) + AheadOfHostMs;
 
     /// <summary>The replica that this sentinel's failover has promoted, until the configuration is switched.</summary>
@@ -128,7 +128,7 @@ internal sealed class MonitorState
     /// <summary>No instance and no peer is down, and this sentinel trusts its clock.</summary>
     public bool IsAllUp => !InTilt && !Master.IsDown && !Replicas.Exists(replica => replica.IsDown) && !Peers.Exists(peer => peer.IsDown);
 
-    /// <summary>Host names, each with the address at which an instance was last reached by it.</summary>
+    /// <summary>Maps each instance's host name to the IP address at which the instance was last reached.</summary>
     public Dictionary<string, string> ReachedHosts { get; } = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>An instance's address as reported to clients. Sentinels and nodes keep using the name by which they know the instance.</summary>

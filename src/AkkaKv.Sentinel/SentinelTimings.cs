@@ -30,10 +30,10 @@ public sealed record SentinelTimings
     /// <summary>failover-timeout of a master that SENTINEL MONITOR adds.</summary>
     public long DefaultFailoverTimeoutMs { get; init; } = 180_000;
 
-    /// <summary>How late a step may come before the sentinel distrusts its own clock (TILT).</summary>
+    /// <summary>How late a monitor's timer may fire before the sentinel distrusts its own clock (TILT).</summary>
     public long TiltTriggerMs { get; init; } = 2_000;
 
-    /// <summary>How long TILT lasts after the last irregular step.</summary>
+    /// <summary>How long TILT mode lasts after the last clock jump or process pause.</summary>
     public long TiltPeriodMs { get; init; } = 5_000;
 
     /// <summary>How long a replica may take to obey REPLICAOF before the failover goes on without it.</summary>
@@ -48,7 +48,7 @@ public sealed record SentinelTimings
     /// <summary>Upper limit of the adaptive down timeout, which exceeds down-after-milliseconds while replies are usually late.</summary>
     public long DownTimeoutMaxMs { get; init; } = 10_000;
 
-    /// <summary>How long after its own start a sentinel waits for the master's first answer, before it has it replaced.</summary>
+    /// <summary>How long after its own start a sentinel waits for the master's first answer before it starts a failover.</summary>
     public long FirstContactMs { get; init; } = 10_000;
 
     /// <summary>How long a candidate waits for its votes, and a voter for the candidate it voted for.</summary>
@@ -57,7 +57,7 @@ public sealed record SentinelTimings
     /// <summary>How long an elected Redis Sentinel is given to promote a replica before another election is tried.</summary>
     public long RedisLeaderTimeoutMs { get; init; } = 10_000;
 
-    /// <summary>How much later than its predecessor the next sentinel by rank becomes a candidate.</summary>
+    /// <summary>The delay between the candidacies of consecutive sentinels, which are ranked by id to avoid split votes.</summary>
     public long ElectionStaggerMs { get; init; } = 30;
 
     /// <summary>Longest pause before a lost election is repeated.</summary>
@@ -109,9 +109,7 @@ public sealed record SentinelTimings
     /// <summary>How long a sentinel that lost its state withholds votes, unless it hears from every voter sooner.</summary>
     public long LostMemoryGraceMs { get; init; } = 10_000;
 
-    /// <summary>
-    /// How many epochs a sentinel that lost its state skips if it has not heard from every voter. It may have voted in epochs that only they know.
-    /// </summary>
+    /// <summary>How many epochs a sentinel that lost its state skips if it has not heard from every voter. It may have voted in epochs that only the silent voters know.</summary>
     public long LostMemoryEpochs { get; init; } = 1_000;
 
     /// <summary>Longest run of a user's script.</summary>

@@ -40,7 +40,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private const string MapRecalledManifest = "slot-map-recalled/1";
     private const string SettingsManifest = "settings-told/1";
 
-    /// <summary>Maximum length of a sentinel's view in bytes. A sentinel with a hundred masters needs a twentieth of it.</summary>
+    /// <summary>Maximum length in bytes of a sentinel's status report (its view of the cluster). A sentinel with a hundred masters needs a twentieth of this.</summary>
     private const int ViewLengthMax = 4 * 1024 * 1024;
 
     /// <summary>The maximum number of roles in a node's announcement.</summary>
@@ -353,7 +353,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         }
     }
 
-    /// <summary>The lists grow as items are read, so a false count allocates no memory.</summary>
+    /// <summary>The lists grow as items are read, so a corrupt item count cannot cause a large allocation.</summary>
     private static List<byte[][]> ReadRequests(BinaryReader reader)
     {
         var requests = new List<byte[][]>();
@@ -398,7 +398,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         return new ShardsUpdate(map, shards) { IsWhole = isWhole, ClusterId = HasMore(reader) ? reader.ReadString() : "" };
     }
 
-    /// <summary>The list grows as items are read, so a false count allocates no memory.</summary>
+    /// <summary>The list grows as items are read, so a corrupt item count cannot cause a large allocation.</summary>
     private static MembersReached ReadMembersReached(BinaryReader reader)
     {
         var uids = new List<int>();
@@ -488,7 +488,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         writer.Write(bytes);
     }
 
-    /// <summary>Checks the length against the remaining bytes, so a false length allocates no memory.</summary>
+    /// <summary>Checks the length against the remaining bytes, so a corrupt length cannot cause a large allocation.</summary>
     private static byte[] ReadBytes(BinaryReader reader)
     {
         var length = reader.ReadInt32();

@@ -27,7 +27,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     /// <summary>The number of membership query rounds without an answer after which a node's earlier answers are forgotten.</summary>
     private const int SilentRoundsMax = 3;
 
-    /// <summary>Rounds for which a sentinel that has left the membership is still queried. A seed node is always queried.</summary>
+    /// <summary>For how many membership query rounds a sentinel is still queried after it has left the cluster. A seed node is always queried.</summary>
     private const int FormerSentinelRounds = 3_600;
 
     /// <summary>For how many query rounds another node must keep refusing this node before this node rejoins the cluster.</summary>

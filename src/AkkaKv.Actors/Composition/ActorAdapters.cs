@@ -4,7 +4,7 @@ using AkkaKv.Node;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Adapts Akka's actors, logs and actor systems to the interfaces that the cores use.</summary>
+/// <summary>Adapts Akka's actors, logs and actor systems to the interfaces used by the cores (the classes that hold a node's logic and do not depend on Akka).</summary>
 internal static class ActorAdapters
 {
     /// <summary>The clock, disk and network of an actor system: the machine given to <see cref="RunOn"/>, or else the real machine.</summary>
@@ -21,7 +21,7 @@ internal static class ActorAdapters
     /// <param name="sender">The actor named as the sender of the mailbox's messages; null for no sender.</param>
     public static IMailbox AsMailbox(this ICanTell actor, IActorRef? sender = null) => new ActorMailbox(actor, sender);
 
-    /// <summary>Wraps an Akka log for use by a core.</summary>
+    /// <summary>Wraps an Akka log for code that does not depend on Akka.</summary>
     public static ILog AsLog(this ILoggingAdapter log) => new AkkaLogAdapter(log);
 
     private sealed record MachineExtension(Machine Machine) : IExtension;

@@ -7,7 +7,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Presents the <see cref="IMembership"/> to the cores of one actor.</summary>
+/// <summary>Gives the Akka-independent logic inside one actor access to the other cluster nodes, through <see cref="IMembership"/>.</summary>
 /// <param name="context">The context of the actor that uses the cluster links.</param>
 /// <param name="sender">The actor named as the sender of messages to other nodes; null for no sender.</param>
 internal sealed class ActorClusterLinks(IActorContext context, IActorRef? sender) : IClusterLinks

@@ -3,7 +3,7 @@ using AkkaKv.Node;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Schedules a core's work by messages to its actor, which must pass each <see cref="ScheduledActorWork"/> to <see cref="Run"/>.</summary>
+/// <summary>Schedules work to run inside an actor by sending the actor messages. The actor must pass each <see cref="ScheduledActorWork"/> to <see cref="Run"/>.</summary>
 internal sealed class ActorTurnScheduler(IActorRef self, ITimerScheduler timers) : ITurnScheduler
 {
     /// <inheritdoc/>
@@ -19,9 +19,7 @@ internal sealed class ActorTurnScheduler(IActorRef self, ITimerScheduler timers)
     /// <inheritdoc/>
     public void CancelTimer(string name) => timers.Cancel(name);
 
-    /// <summary>
-    /// Runs scheduled work, unless it was scheduled before the actor restarted: the mailbox survives a restart, but the old cores must not act any more.
-    /// </summary>
+    /// <summary>Runs scheduled work, unless it was scheduled before the actor restarted: the mailbox survives a restart, but the objects of the old actor instance must not act any more.</summary>
     public void Run(ScheduledActorWork work)
     {
         if (work.Owner == this)

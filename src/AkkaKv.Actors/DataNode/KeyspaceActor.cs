@@ -30,7 +30,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
     /// <param name="traffic">Counts the bytes on the node's sockets.</param>
     /// <param name="setup">The objects shared with the node's other actors.</param>
     /// <param name="shutdown">Stops the node; called for the SHUTDOWN command.</param>
-    /// <param name="joined">Restarts the node as a member of a cluster that was put together by hand.</param>
+    /// <param name="joined">Restarts the node as a member of a cluster that an operator has assembled with commands.</param>
     public KeyspaceActor(NodeSettings settings, TrafficCounters traffic, DataNodeSetup setup, Action shutdown, Action<ClusterMembership> joined)
     {
         (_shutdown, _joined) = (shutdown, joined);

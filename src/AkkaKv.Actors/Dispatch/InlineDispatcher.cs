@@ -16,13 +16,13 @@ namespace AkkaKv.Actors.Dispatch;
 /// </remarks>
 public sealed class InlineDispatcher : MessageDispatcher
 {
-    /// <summary>How long a borrowed thread processes further messages before it hands the rest to the thread pool.</summary>
+    /// <summary>How long a sender's thread keeps running other actors' messages before it hands the rest to the thread pool.</summary>
     private static readonly TimeSpan BorrowedMax = TimeSpan.FromMilliseconds(1);
 
     /// <summary>Each dispatcher has its own per-thread queue of mailboxes: a remoting mailbox must not wait behind a long keyspace command.</summary>
     private readonly ThreadLocal<ThreadMailboxQueue> _trampoline = new(() => new ThreadMailboxQueue());
 
-    /// <summary>This dispatcher's actors always finish quickly, so they may run on threads that are otherwise never borrowed.</summary>
+    /// <summary>Whether this dispatcher's actors always finish quickly, so that they may run even on threads that otherwise never run actors inline.</summary>
     private readonly bool _neverWaits;
 
     public InlineDispatcher(MessageDispatcherConfigurator configurator) : base(configurator)
@@ -32,10 +32,7 @@ public sealed class InlineDispatcher : MessageDispatcher
         _neverWaits = configurator.Config.GetBoolean("never-waits");
     }
 
-    /// <summary>
-    /// Excludes the calling thread from borrowing: the messages it sends are handled on the thread pool. For threads that must stay responsive, such as the
-    /// scheduler's, because a borrowed thread may also have to run a slow batch from another thread.
-    /// </summary>
+    /// <summary>Prevents actors from running inline on the calling thread: the messages it sends are handled on the thread pool. For threads that must stay responsive, such as the scheduler's, because a thread that runs an actor inline may also have to run a slow batch from another thread.</summary>
     public static void ExcludeThisThread() => InlineActorPolicy.Forbid();
 
     /// <inheritdoc/>

@@ -19,7 +19,7 @@ public sealed class GatewayActor : HandlerActor
 
     /// <summary>Creates a gateway that opens its ports when it receives <see cref="OpenPortsRequest"/>.</summary>
     /// <param name="settings">The addresses and ports on which the gateway listens.</param>
-    /// <param name="inForce">The live settings that say which clients are accepted, and how many. CONFIG SET changes them on the keyspace's turn.</param>
+    /// <param name="inForce">The live settings that say which clients are accepted, and how many. CONFIG SET changes them on the keyspace thread.</param>
     /// <param name="tls">The TLS certificates of the gateway's ports.</param>
     /// <param name="keyspace">The keyspace actor, which executes the clients' requests.</param>
     /// <param name="traffic">Counts the bytes on the sockets.</param>

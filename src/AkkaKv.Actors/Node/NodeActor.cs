@@ -258,9 +258,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
     }
 
-    /// <summary>
-    /// Messages published at this node's own master arrive by replication. The announcement tells that master to stop sending them here as well.
-    /// </summary>
+    /// <summary>Pub/sub messages published at this node's own master arrive by replication. A new announcement from this node makes that master stop also sending them over the cluster connection.</summary>
     private void OnPublished(MessagePublished message)
     {
         if (IsFromThisNode)

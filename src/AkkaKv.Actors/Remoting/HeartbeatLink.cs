@@ -12,10 +12,7 @@ namespace AkkaKv.Actors.Remoting;
 /// </remarks>
 internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 {
-    /// <summary>
-    /// The delay before probing that Akka.Remote has delivered all earlier messages. Not a multiple of the scheduler's beat, so that the probe is sent between
-    /// two heartbeats.
-    /// </summary>
+    /// <summary>The delay before probing that Akka.Remote has delivered all earlier messages. Not a multiple of 50 ms, to which timers are aligned, so that the probe is sent between two heartbeats.</summary>
     private static readonly TimeSpan ProbeDelay = TimeSpan.FromMilliseconds(230);
 
     private NodeAssociation? _connection;
@@ -60,7 +57,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 
         target.ByRemoting.Tell(message, sender);
 
-        // The message is counted after sending, so that a probe whose count includes the message is sent after it.
+        // The message is counted only after it is sent, so that any delivery probe that covers the message is sent after it.
         Interlocked.Increment(ref _sentByRemoting);
         if (connection is not null && !Interlocked.Exchange(ref _isAsking, true))
         {

@@ -22,15 +22,13 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
 
     private readonly Func<Config> _settings;
 
-    /// <summary>Called by the actor system where the serializer's name has no settings.</summary>
+    /// <summary>Called by the actor system if the configuration has no settings section for this serializer.</summary>
     public HyperionOnDemand(ExtendedActorSystem system)
         : this(system, Config.Empty)
     {
     }
 
-    /// <summary>
-    /// Called by the actor system with the settings for the serializer's name. The <c>json</c> settings list no types, so Hyperion's own take precedence.
-    /// </summary>
+    /// <summary>Called by the actor system with this serializer's settings section. When it replaces the <c>json</c> serializer, that section lists no allowed types, so Hyperion's own section takes precedence.</summary>
     public HyperionOnDemand(ExtendedActorSystem system, Config settings)
         : base(system) => _settings = () => system.Settings.Config.GetConfig(SettingsPath)?.WithFallback(settings) ?? settings;
 
@@ -61,9 +59,7 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
         return Hyperion.FromBinary(bytes, typeof(object));
     }
 
-    /// <summary>
-    /// Hyperion takes an empty list to mean that every type is allowed, and the two options change its format from the one that the guard knows.
-    /// </summary>
+    /// <summary>Hyperion treats an empty list as allowing every type, and preserve-object-references or version-tolerance would change its wire format to one that the guard cannot check.</summary>
     private static HyperionGuard CreateGuard(Config settings) =>
         settings.GetStringList("allowed-types", []) is { Count: > 0 } names && settings.GetBoolean("disallow-unsafe-type")
         && !settings.GetBoolean("preserve-object-references", true) && !settings.GetBoolean("version-tolerance", true)

@@ -231,7 +231,7 @@ internal sealed class NodeAssociation : AssociationHandle
         }
     }
 
-    /// <summary>Sends a receipt if one is due, also for a partial frame, because a long frame may take long to arrive.</summary>
+    /// <summary>Acknowledges received data if that is due, also for a partial frame, because a long frame may take long to arrive.</summary>
     private void Acknowledge(ReadOnlySpan<byte> unread)
     {
         var isReceipt = unread.Length == LengthPrefixedFrames.HeaderLength + LinkLiveness.Receipt.Length && unread.EndsWith(LinkLiveness.Receipt);

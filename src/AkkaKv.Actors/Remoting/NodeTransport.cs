@@ -19,12 +19,7 @@ namespace AkkaKv.Actors.Remoting;
 /// Akka.Remote's transport between the processes of a cluster: TCP, with TLS if configured. It admits only peers that know the cluster's secret
 /// (<see cref="NodeHandshake"/>), which Akka.NET's own transport cannot check.
 /// </summary>
-/// <remarks>
-/// Akka makes it from the section <c>akka.remote.dot-netty.tcp</c>, whose names it keeps: hostname, port, public-hostname, public-port, enable-ssl,
-/// maximum-frame-size, connection-timeout.
-/// The secret is checked when a link opens. An open link outlives it: after a rotation by files every link dates from the old secret, and closing them all
-/// would lose votes and lease renewals.
-/// </remarks>
+/// <remarks>Akka creates the transport from the section <c>akka.remote.dot-netty.tcp</c>, with the usual setting names: hostname, port, public-hostname, public-port, enable-ssl, maximum-frame-size, connection-timeout. The secret is checked only when a connection opens. Open connections stay open when the secret file is rotated: all of them used the old secret, and closing them all would lose votes and lease renewals.</remarks>
 public sealed class NodeTransport : Transport
 {
     private const int ListenBacklog = 512;
@@ -149,10 +144,7 @@ public sealed class NodeTransport : Transport
         _ => e.GetBaseException().Message,
     };
 
-    /// <summary>
-    /// A handshake has room for one proof, also in earlier releases, so the previous secret needs a second connection. Akka sees one attempt, and does not gate
-    /// the address.
-    /// </summary>
+    /// <summary>A handshake can prove knowledge of only one secret, also in earlier releases, so trying the previous secret needs a second connection. Akka sees one attempt, and does not temporarily block (gate) the address.</summary>
     private async Task<Stream> CallWithEitherSecretAsync(Address remote, CancellationToken cancellation)
     {
         var secrets = _secret.Value.Accepted;

@@ -78,7 +78,7 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
         replicas.Begin(replica, ReplicationId.None, offset: -1, isOldForm: false);
     }
 
-    /// <summary>Runs the work that the replica's actor has posted for the keyspace's turn.</summary>
+    /// <summary>Runs the work that the replica's actor has posted to run on the keyspace thread.</summary>
     private void OnWork(IKeyspaceWork work, KeyspaceTurn turn, AttachedReplicas replicas)
     {
         turn.Begin();

@@ -7,7 +7,7 @@ using AkkaKv.Node.ReplicaLinks;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 
-/// <summary>Gives the core of a replication link a mailbox, a log and a timer.</summary>
+/// <summary>The base actor for a replication link. It gives the link's logic a mailbox, a log and a timer.</summary>
 internal abstract class ReplicationLinkActor : HandlerActor, IWithTimers, ILinkActor
 {
     private const string TimerKey = "tick";

@@ -139,7 +139,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
     private static AddressSet ReadAddresses(BinaryReader reader)
     {
         var count = reader.ReadInt32();
-        // The list grows as addresses are read, so a false count allocates no memory.
+        // The list grows as addresses are read, so a corrupt count cannot cause a large allocation.
         var addresses = new List<HostPort>();
         for (var index = 0; index < count; index++)
         {

@@ -39,7 +39,7 @@ public static class FullSyncOverwriteRules
             return true;
         }
 
-        // Keys from before the node's first mark were never under the protection of the quorum.
+        // The node has never received a master's epoch announcement, so its keys were never protected by the quorum.
         if (own.Epoch == 0)
         {
             return !own.IsOn;

@@ -21,7 +21,7 @@ namespace AkkaKv.Replication;
 /// </param>
 public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<string> declared)
 {
-    /// <summary>The error for a replica that asks for the stream before the first mark. The replica retries.</summary>
+    /// <summary>The error for a replica that asks to sync before this master has announced its epoch in the replication stream. The replica retries.</summary>
     public const string NotReadyError = "NOMASTERLINK Can't SYNC before this master knows that it has everything";
 
     /// <summary>How long a bootstrapping master that has a majority waits for the other members.</summary>
@@ -49,7 +49,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>The epoch of this master's lease; 0 before the first lease.</summary>
     public long Epoch { get; private set; }
 
-    /// <summary>Whether this epoch's first mark is in the stream. The master then has every acknowledged write and may execute requests.</summary>
+    /// <summary>Whether this master has announced its current epoch in the replication stream. It then has every acknowledged write and may execute requests.</summary>
     public bool IsMarked => _markedAt >= 0;
 
     /// <summary>Whether replies may be sent once their writes are committed.</summary>
@@ -58,7 +58,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>Whether the sentinels must still record that the shard has a quorum before the first client is answered.</summary>
     public bool IsToBeEstablished => !_isEstablished && IsMarked && CommittedOffset >= _markedAt;
 
-    /// <summary>The replication offset that a majority of the quorum has reached; -1 until a majority has this epoch's first quorum mark.</summary>
+    /// <summary>The replication offset that a majority of the quorum has reached; -1 until a majority has received the record that announces this master's epoch.</summary>
     public long CommittedOffset { get; private set; } = -1;
 
     /// <summary>Whether a majority has reached an offset, and replies that depend on it may be sent.</summary>
@@ -67,23 +67,20 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>A member that has more data than this master and may have to replace it; null if none is known.</summary>
     public string? MemberAhead => _superiors.Min;
 
-    /// <summary>Whether this node holds any key, which decides who has more data when neither node has a quorum mark.</summary>
+    /// <summary>Whether this node holds any key. That decides which of two nodes has more data when neither has an epoch in its replication history.</summary>
     public bool HasKeys { get; set; }
 
     /// <summary>Whether a majority of the members has been silent for some seconds, as of the last <see cref="Tick"/>.</summary>
     public bool IsCutOff { get; private set; }
 
-    /// <summary>Whether a member has a mark although the sentinels remember no quorum, and no user has accepted a data loss since.</summary>
+    /// <summary>Whether the sentinels have forgotten an earlier quorum: they know of none, but a member's data have an epoch, and no user has accepted a data loss since.</summary>
     public bool IsPastForgotten => Epoch > 0 && !_hasPast && NewestEpoch > 0 && !EpochGeneration.IsLossAcceptedBetween(NewestEpoch, Epoch);
 
     /// <summary>The minimum epoch to request if the master could lead but its epoch may have been used before; otherwise 0.</summary>
     public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
     /// <summary>Whether a new bootstrap of the shard keeps the previous members instead of using the declared ones.</summary>
-    /// <remarks>
-    /// When the sentinels declare the members, the list is only the goal of the next change. The sentinels keep counting the current members, and reserve nodes
-    /// only for those.
-    /// </remarks>
+    /// <remarks>When the sentinels declare the members, the declared list is only the target of the next membership change. The sentinels keep counting the current members, and reserve nodes only for those.</remarks>
     public bool KeepsMembers { get; init; }
 
     /// <summary>The current members of the quorum.</summary>
@@ -92,7 +89,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>The number of members that form a majority.</summary>
     public int Majority => (Members.Count / 2) + 1;
 
-    /// <summary>The number of connected members whose confirmations count, including this node.</summary>
+    /// <summary>The number of connected members whose acknowledgements count towards a majority, including this node.</summary>
     public int CountPresent()
     {
         var count = IsMember(standing.Name) ? 1 : 0;
@@ -165,7 +162,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return true;
     }
 
-    /// <summary>Records the position of a replica that asks for the stream, and counts its vote if it has no more data than this master.</summary>
+    /// <summary>Records the data position of a replica that asks to sync, and counts the replica as a vote for this master if it has no more data than the master.</summary>
     /// <param name="handshake">The replica's handshake.</param>
     /// <param name="decision">The kind of resynchronisation that the replica would get.</param>
     /// <param name="offset">This master's replication offset.</param>
@@ -204,10 +201,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
     }
 
-    /// <summary>
-    /// Whether a member has more data than this master. Without quorum marks, offsets may be of unrelated histories: a node with keys outranks an empty one,
-    /// and keys loaded without an offset (a restored file) are outranked only by a mark.
-    /// </summary>
+    /// <summary>Whether a member has more data than this master. Without epochs, offsets may be of unrelated histories: a node with keys outranks an empty one, and keys loaded without an offset (a restored file) are outranked only by data with an epoch.</summary>
     private bool HasMore(QuorumMemberHello member, DataPosition own)
     {
         if (member.Position.Epoch > 0 || own.Epoch > 0)
@@ -271,7 +265,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
     }
 
-    /// <summary>The quorum mark to append to the replication stream now, or null. After appending it, the caller calls <see cref="Marked"/>.</summary>
+    /// <summary>The record announcing this master's epoch and the quorum's members that must be appended to the replication stream now, or null. After appending it, the caller calls <see cref="Marked"/>.</summary>
     public QuorumMark? NextMark()
     {
         if (Epoch == 0)
@@ -335,7 +329,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return declared.Count == Members.Count;
     }
 
-    /// <summary>Records that a quorum mark was appended to the replication stream, which now ends at the given offset.</summary>
+    /// <summary>Records that an announcement of the epoch and members was appended to the replication stream, which now ends at the given offset.</summary>
     public void Marked(QuorumMark mark, long offset)
     {
         standing.Lead(mark);
@@ -399,15 +393,12 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             return false;
         }
 
-        // If no member has more data, there is nothing to wait for. This also completes a bootstrap that was interrupted after its first mark.
+        // If no member has more data, there is nothing to wait for. This also completes a bootstrap that was interrupted after the master first announced its epoch.
         var votes = CountVotes(needsWhole: false);
         return votes == Members.Count || (IsBootstrapping && votes >= Majority && _contact.ElapsedMs - _majoritySince >= BootstrapWaitMs);
     }
 
-    /// <summary>
-    /// Whether to wait for the sentinels to promote a node that has more data. They promote only nodes that a quorum mark names as members, so unless another
-    /// node has a later mark, waiting for a newcomer would never end.
-    /// </summary>
+    /// <summary>Whether to wait for the sentinels to promote a node that has more data. They promote only nodes that a master has announced as quorum members, so unless another node has a later announcement, waiting for a node that is not a member yet would never end.</summary>
     private bool IsAwaited(string superior) =>
         IsMember(superior) && (!standing.IsOn || standing.Members.Contains(superior) || !(_contact.ElapsedMs - _majoritySince >= NewcomerWaitMs));
 
@@ -425,7 +416,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return count;
     }
 
-    /// <summary>Finds a replica that has caught up and still waits for the quorum mark that makes its acknowledgements count again.</summary>
+    /// <summary>Finds a replica that has caught up, but whose acknowledgements do not count towards a majority until the master readmits it by a record in the replication stream.</summary>
     private QuorumFollower? FindNewcomer()
     {
         foreach (var follower in _followers.Values)
@@ -441,7 +432,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
 
     private bool IsMember(string name)
     {
-        // This code runs in every keyspace turn, so it avoids allocating an enumerator.
+        // This code runs each time the keyspace processes a batch, so it avoids allocating an enumerator.
         var members = Members;
         for (var index = 0; index < members.Count; index++)
         {
@@ -460,7 +451,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
 
         public string Token { get; } = token;
 
-        /// <summary>The follower's confirmations count from this offset on.</summary>
+        /// <summary>The replica's acknowledgements count towards a majority from this replication offset on.</summary>
         public long CountsFrom { get; set; }
 
         /// <summary>The highest offset that the follower has confirmed; -1: none yet.</summary>

@@ -6,21 +6,15 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// A record in the stream by which a master asserts that its history up to here has every write that the shard ever acknowledged. It is encoded as a capability
-/// that other servers ignore (<c>REPLCONF capa quorum:…</c>), so real Redis replicas may be attached.
-/// </summary>
+/// <summary>A record in the replication stream with which a master announces its epoch and the quorum's members, and asserts that its history up to here has every write that the shard ever acknowledged. It is encoded as a capability that other servers ignore (<c>REPLCONF capa quorum:…</c>), so real Redis replicas may be attached.</summary>
 /// <param name="Epoch">The epoch of the master's lease, which orders the masters of the shard.</param>
 /// <param name="Members">The data nodes that are members of the quorum, each as <c>host:port</c>.</param>
-/// <param name="Readmitted">
-/// The <see cref="QuorumMemberState.Token"/> of a node that may have lost writes, and counts again once it has reached this mark. Empty if no node is
-/// readmitted.
-/// </param>
+/// <param name="Readmitted">The <see cref="QuorumMemberState.Token"/> of a node that may have lost writes. Its acknowledgements count towards a majority again once it has received this record. Empty if no node is readmitted.</param>
 public sealed record QuorumMark(long Epoch, IReadOnlyList<string> Members, string Readmitted = "")
 {
     private static ReadOnlySpan<byte> Prefix => "quorum:"u8;
 
-    /// <summary>Encodes the quorum mark as a command for the replication stream.</summary>
+    /// <summary>Encodes this announcement of the master's epoch as a command for the replication stream.</summary>
     public byte[] Encode()
     {
         var output = new ArrayBufferWriter<byte>();
@@ -29,11 +23,11 @@ public sealed record QuorumMark(long Epoch, IReadOnlyList<string> Members, strin
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reads the quorum mark from a command of the replication stream; null if the command is not a quorum mark.</summary>
+    /// <summary>Reads a master's epoch announcement from a command of the replication stream; null if the command is something else.</summary>
     public static QuorumMark? TryRead(in Arguments command) =>
         command.Count == 3 && Ascii.EqualsIgnoreCase(command[0], "REPLCONF"u8) && Ascii.EqualsIgnoreCase(command[1], "capa"u8) ? TryRead(command[2]) : null;
 
-    /// <summary>Parses a REPLCONF capability; null if it is not a quorum mark.</summary>
+    /// <summary>Parses a master's epoch announcement from a REPLCONF capability; null if the capability is something else.</summary>
     public static QuorumMark? TryRead(ReadOnlySpan<byte> ability)
     {
         if (!ability.StartsWith(Prefix))

@@ -1,14 +1,7 @@
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// A data node's state as a quorum member: the last mark in its history, and whether it still has every write that it confirmed. Only then does its vote count
-/// when a master determines which node has the most data.
-/// </summary>
-/// <remarks>
-/// A node may lose confirmed writes when it is killed without an append-only file, or when its data are replaced by those of a server that is not proven
-/// complete. It counts again when a master names it in a mark appended after the node attached. An older mark, which the replica reads from the backlog, proves
-/// nothing about later losses.
-/// </remarks>
+/// <summary>A data node's state as a quorum member: the epoch and members that a master last announced in its replication history, and whether it still has every write that it confirmed. Only if it has does its vote count when a master determines which node has the most data.</summary>
+/// <remarks>A node may lose confirmed writes when it is killed without an append-only file, or when its data are replaced by those of a server that is not proven complete. Its vote counts again when a master names it in a <see cref="QuorumMark"/> (a record in the replication stream) appended after the node attached. An older record, which the replica reads from the backlog, proves nothing about later losses.</remarks>
 public sealed class QuorumMemberState(string name)
 {
     private long _offsetMax = long.MaxValue;
@@ -16,18 +9,16 @@ public sealed class QuorumMemberState(string name)
     /// <summary>This node's name in the quorum's member list: <c>host:port</c>, as other nodes reach it.</summary>
     public string Name { get; } = name;
 
-    /// <summary>The epoch of the last quorum mark in the node's replication history.</summary>
+    /// <summary>The epoch that a master last announced in the node's replication history.</summary>
     public long Epoch { get; private set; }
 
-    /// <summary>The quorum's members according to the last quorum mark; empty before the first mark.</summary>
+    /// <summary>The quorum's members as a master last announced them in the replication stream; empty before the first announcement.</summary>
     public IReadOnlyList<string> Members { get; private set; } = [];
 
     /// <summary>Whether the node has every write that it ever confirmed.</summary>
     public bool IsWhole { get; private set; }
 
-    /// <summary>
-    /// A random id of the node's current link to a master. A quorum mark that contains this id must have been written after the link was made.
-    /// </summary>
+    /// <summary>A random id of the node's current link to a master. A record in the replication stream that contains this id must have been written after the link was made.</summary>
     public string Token { get; private set; } = "";
 
     /// <summary>Whether the shard has a quorum at all, as far as this node knows.</summary>
@@ -36,9 +27,7 @@ public sealed class QuorumMemberState(string name)
     /// <summary>The node's data position at a replication offset.</summary>
     public DataPosition At(long offset) => new(Epoch, Math.Min(offset, _offsetMax));
 
-    /// <summary>
-    /// Freezes the reported offset when the node becomes a master. Until it may append a mark, other bytes in its stream do not advance its position.
-    /// </summary>
+    /// <summary>Freezes the reported offset when the node becomes a master. Until it may announce its epoch, other bytes in its replication stream must not make it appear to have more data.</summary>
     public void BecomeMaster(long offset) => _offsetMax = offset;
 
     /// <summary>
@@ -69,14 +58,14 @@ public sealed class QuorumMemberState(string name)
         return new QuorumMemberHello(Name, At(offset), IsWhole, token);
     }
 
-    /// <summary>Applies a quorum mark received in the replication stream.</summary>
+    /// <summary>Applies a master's announcement of its epoch and the quorum's members, received in the replication stream.</summary>
     public void ApplyMark(QuorumMark mark)
     {
         (Epoch, Members) = (mark.Epoch, mark.Members);
         IsWhole |= mark.Readmitted.Length > 0 && mark.Readmitted == Token;
     }
 
-    /// <summary>Applies a mark that this node has appended as the master. A node that may do so has every acknowledged write.</summary>
+    /// <summary>Applies the epoch announcement that this node, as the master, has appended to the replication stream. A node that may do so has every acknowledged write.</summary>
     public void Lead(QuorumMark mark)
     {
         (Epoch, Members, IsWhole) = (mark.Epoch, mark.Members, true);

@@ -75,7 +75,7 @@ internal sealed class ClientLimits(RoutedClient client)
     /// </summary>
     public bool MustPause(DedicatedConnection connection)
     {
-        // Keep reading: other clients are waiting for the short reply that ends this client's cluster-wide change.
+        // Keep reading: this client is changing search index definitions on all shards, and other clients wait until its short reply has arrived.
         if (client.Turn.IsInLine)
         {
             return false;

@@ -36,7 +36,7 @@ internal sealed class ReplyFilter
         return default;
     }
 
-    /// <summary>Whether to suppress the reply to the request that is sent now.</summary>
+    /// <summary>Whether CLIENT REPLY suppresses the reply to the request that is sent now.</summary>
     public bool TakeNext()
     {
         var skips = _isOff || _skipsNext;

@@ -135,7 +135,7 @@ internal sealed class RequestQueue(RequestPool pool)
         ReplyBytes += bytes.Length;
     }
 
-    /// <summary>Counts the memory of a fan-out part, which may be much larger than the client's request.</summary>
+    /// <summary>Counts the memory of a per-shard sub-request, which may be much larger than the client's request.</summary>
     public void CountPart(Request part) => RequestBytes += part.Details!.CountedBytes = part.Bytes.Length;
 
     public void ReleasePart(Request part)

@@ -10,7 +10,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Splits a request into parts for several shards, and merges their replies.</summary>
+/// <summary>Splits a request into sub-requests (parts) for several shards, and merges their replies.</summary>
 internal sealed class FanOut(RoutedClient client)
 {
     private ShardTable Shards => client.Loop.Shards;
@@ -85,7 +85,7 @@ internal sealed class FanOut(RoutedClient client)
         }
     }
 
-    /// <summary>Answers a request whose parts are all answered.</summary>
+    /// <summary>Answers a request that was split over several shards, once all of them have replied.</summary>
     public void Merge(Request request)
     {
         var (details, merged) = (request.Details!, new ByteBuffer());
@@ -140,7 +140,7 @@ internal sealed class FanOut(RoutedClient client)
             return;
         }
 
-        // The home shard comes first, because its reply is used for fields that describe a single server.
+        // The shard that runs the client's commands without keys comes first, because its reply is used for fields that describe a single server.
         foreach (var lane in wanted.Except(parts.Select(part => part.Lane!)).OrderBy(lane => !lane.IsHome).ToArray())
         {
             AddPart(request, lane).Bytes.Write(request.Bytes.Span);

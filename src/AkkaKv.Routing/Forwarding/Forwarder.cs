@@ -12,7 +12,7 @@ namespace AkkaKv.Routing.Forwarding;
 /// </remarks>
 internal sealed class Forwarder
 {
-    /// <summary>Even with a park timeout of 0, a connection may take this long to be made.</summary>
+    /// <summary>A connection to a master may take this long to be made, even if requests are configured not to wait for a master at all.</summary>
     private const long ConnectMinMs = 100;
 
     /// <summary>The pause before resending a request that was refused twice.</summary>
@@ -71,7 +71,7 @@ internal sealed class Forwarder
         }
     }
 
-    /// <summary>Sends the next round of parts of a multi-round request.</summary>
+    /// <summary>Sends the shards the next sub-requests of a request that needs several round trips.</summary>
     public void SendAgain(Request request, long pauseMs)
     {
         (request.State, Queue.NextToSend, _barrier) = (RequestState.Unsent, request, null);
@@ -289,9 +289,7 @@ internal sealed class Forwarder
         return _sender.TrySend(request, lane, connection);
     }
 
-    /// <summary>
-    /// Tries to send the parts of a request for several shards. No part is sent until all can be, so a shard that is down leaves the others unchanged.
-    /// </summary>
+    /// <summary>Tries to send a request's sub-requests to several shards. None is sent until all can be, so a shard that is down leaves the others unchanged.</summary>
     private bool TrySendParts(Request request)
     {
         var parts = FanOut.MakeParts(request);
@@ -373,10 +371,7 @@ internal sealed class Forwarder
         _ => false,
     };
 
-    /// <summary>
-    /// Asks a master for the ACL check of a request that no single master gets whole. Returns false until the reply arrives; a denial becomes the request's
-    /// reply.
-    /// </summary>
+    /// <summary>Asks a master for the ACL check of a request that is not forwarded unchanged to any single master. Returns false until the reply arrives; a denial becomes the request's reply.</summary>
     private bool TryCheckRights(Request request)
     {
         if (request.Details is { IsChecked: true })

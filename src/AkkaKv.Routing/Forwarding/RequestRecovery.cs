@@ -70,7 +70,7 @@ internal sealed class RequestRecovery(RoutedClient client)
             && !(request.Transaction is not null && request.Reply.Span is [(byte)'_', ..] or [(byte)'*', (byte)'-', ..]),
     };
 
-    /// <summary>The requests that were sent to a master; for a fan-out request, its parts.</summary>
+    /// <summary>The requests that were sent to a master; for a request to several shards, its per-shard sub-requests.</summary>
     private List<Request> ListSent()
     {
         var sent = new List<Request>();
@@ -195,7 +195,7 @@ internal sealed class RequestRecovery(RoutedClient client)
         var hasFailed = request.State is RequestState.Refused or RequestState.Lost;
         if (request.IsQueued)
         {
-            // EXEC queues the whole transaction again where that is needed, so a command's own reply can be given now.
+            // EXEC queues the whole transaction again at a master if necessary, so a queued command can be answered now.
             if (hasFailed)
             {
                 _unfinished.Add(transaction);
@@ -274,7 +274,7 @@ internal sealed class RequestRecovery(RoutedClient client)
 
     private ShardRetryHistory HistoryOf(ClientShardRoute lane) => _lanes.TryGetValue(lane, out var history) ? history : _lanes[lane] = new ShardRetryHistory();
 
-    /// <summary>Recovery's record for one shard: the client's writes after the current request, and the earlier requests that are retried.</summary>
+    /// <summary>Retry state for one shard: the client's writes that follow the request being examined, and the earlier requests that are retried.</summary>
     private sealed class ShardRetryHistory
     {
         public bool HasWrite { get; set; }

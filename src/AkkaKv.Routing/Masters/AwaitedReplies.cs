@@ -11,7 +11,7 @@ internal sealed class AwaitedReplies
 {
     private readonly Queue<AwaitedReply> _sent = new();
 
-    /// <summary>The members of a group that was split at the head of the queue. They come before all other requests.</summary>
+    /// <summary>The single requests into which a group of pipelined requests at the head of the queue was split. They come before all other requests.</summary>
     private readonly Queue<AwaitedReply> _members = new();
 
     public int Count => _members.Count + _sent.Count;

@@ -2,7 +2,7 @@ using AkkaKv.Routing.Clients;
 
 namespace AkkaKv.Routing.Masters;
 
-/// <summary>A shard as one loop sees it: its master, whether that can be reached, and the connections to it.</summary>
+/// <summary>A shard as one of the router's event loops sees it: its master, whether the master can be reached, and the connections to it.</summary>
 internal sealed class RoutedShard(RouterLoop loop, int index)
 {
     /// <summary>The pause between attempts to connect to a shard's master, in milliseconds.</summary>

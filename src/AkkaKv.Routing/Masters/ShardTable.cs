@@ -6,7 +6,7 @@ namespace AkkaKv.Routing.Masters;
 /// <summary>The shards and their slots. A cluster without shards is one shard that has every key.</summary>
 internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
 {
-    /// <summary>How much later than the router a slot's new owner may learn of the move.</summary>
+    /// <summary>The longest time by which a slot's new owner may learn of the move later than the router does.</summary>
     private const long ArrivalMs = 500;
 
     private readonly List<RoutedShard> _shards = [];

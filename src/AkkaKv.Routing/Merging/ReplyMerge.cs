@@ -14,8 +14,8 @@ internal static class ReplyMerge
 
     private static readonly string[] ReasonEnds = [". Nothing was", "; nothing was", "; the command was not", ", the command was not", "\r\n"];
 
-    /// <summary>Writes the reply to a request whose parts are all answered.</summary>
-    /// <param name="request">The client request whose parts have all been answered.</param>
+    /// <summary>Writes the merged reply to a request that was split over several shards, all of which have replied.</summary>
+    /// <param name="request">The client request whose per-shard sub-requests have all been answered.</param>
     /// <param name="arguments">The arguments of the client's request.</param>
     /// <param name="shardCount">How many shards have slots.</param>
     /// <param name="output">Receives the merged reply.</param>
@@ -160,7 +160,7 @@ internal static class ReplyMerge
         }
     }
 
-    /// <summary>A blocked client is listed at the shard where it blocks and at its home shard. Prefer the blocked line, which has more detail.</summary>
+    /// <summary>A blocked client is listed at the shard where it blocks and at the shard where it logged in. Prefer the blocked line, which has more detail.</summary>
     private static string ListClients(List<ByteBuffer> replies) => string.Concat(replies
         .SelectMany(reply => ReadText(reply).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         .Select(line => (Line: line, Fields: line.Split(' ')))

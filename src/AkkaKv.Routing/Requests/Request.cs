@@ -64,7 +64,7 @@ internal sealed class Request(bool isForGroups = false)
 
     public long ArrivedAtNanoseconds { get; set; }
 
-    /// <summary>The lane on which the request was last sent.</summary>
+    /// <summary>The client's route to the shard to which the request was last sent.</summary>
     public ClientShardRoute? Lane { get; set; }
 
     /// <summary>Whether <see cref="RequestPlanner"/> has processed the request. Stays set on a retry.</summary>
@@ -94,7 +94,7 @@ internal sealed class Request(bool isForGroups = false)
     /// <summary>The request's rarely needed state; null until one of its properties is set.</summary>
     public RequestDetails? Details { get; private set; }
 
-    /// <summary>The whole client request of which this request is one shard's part; otherwise this request itself.</summary>
+    /// <summary>If this is a per-shard sub-request, the client request that it was split from; otherwise this request itself.</summary>
     public Request Root => Details?.Whole ?? this;
 
     /// <summary>Whether the request is queued in a transaction until EXEC.</summary>
@@ -128,7 +128,7 @@ internal sealed class RequestDetails
     /// <summary>For one shard's part of a fan-out request: the indexes of the part's keys in the whole request.</summary>
     public List<int>? KeyIndexes { get; set; }
 
-    /// <summary>The <see cref="Masters.ShardTable.Version"/> by which the parts were made.</summary>
+    /// <summary>The <see cref="Masters.ShardTable.Version"/> by which the request was split over the shards.</summary>
     public long PartsVersion { get; set; }
 
     public Merging.ShardCursor? Cursor { get; set; }

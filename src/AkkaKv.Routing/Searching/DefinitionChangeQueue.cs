@@ -16,7 +16,7 @@ internal sealed class DefinitionChangeQueue
     private readonly LinkedList<QueuedDefinitionChange> _places = [];
     private long _movedAtMs = long.MinValue;
 
-    /// <summary>When the last turn in the queue of index definition changes ended.</summary>
+    /// <summary>When the queue of index definition changes last advanced.</summary>
     public long MovedAtMs => Volatile.Read(ref _movedAtMs);
 
     public LinkedListNode<QueuedDefinitionChange> Join(QueuedDefinitionChange place)

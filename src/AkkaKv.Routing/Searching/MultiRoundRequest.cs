@@ -27,7 +27,7 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     /// <summary>Whether all shards have answered the current round, and the next round is due.</summary>
     public bool IsRoundOver { get; private set; } = true;
 
-    /// <summary>A shard that must be up before the parts are sent, although it gets none of them; null if there is none.</summary>
+    /// <summary>A shard that must be up before the sub-requests are sent, although it gets none of them; null if there is none.</summary>
     public virtual RoutedShard? AwaitedShard => null;
 
     protected RoutedClient Client => client;
@@ -39,7 +39,7 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     /// <summary>How long a multi-round request is retried: as long as any other refused request.</summary>
     protected long RetryTimeoutMs => Math.Max(client.Loop.Limits.ParkTimeoutMs, client.Loop.Limits.HandoverTimeoutMs);
 
-    /// <summary>The shard of each part. A part that the router has answered itself has no lane any more.</summary>
+    /// <summary>The shard of each sub-request. Kept here because a sub-request that the router has answered itself no longer refers to its shard.</summary>
     protected List<RoutedShard> Asked { get; } = [];
 
     /// <summary>
@@ -62,25 +62,25 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
         IsRoundOver = false;
     }
 
-    /// <summary>Called when all parts are answered. Either answers the request or starts another round.</summary>
+    /// <summary>Called when all shards have answered their sub-requests. Either answers the client's request or sends further sub-requests.</summary>
     public abstract void OnAnswered(List<Request> parts);
 
-    /// <summary>Called when the slot map has changed while some of the round's parts were waiting to be sent.</summary>
+    /// <summary>Called when the slot map has changed while some per-shard sub-requests were waiting to be sent.</summary>
     protected virtual void OnInterrupted(List<Request> parts)
     {
     }
 
-    /// <summary>Adds the next round's per-shard parts, at least one. The replies of the previous round are still valid.</summary>
+    /// <summary>Adds the per-shard sub-requests of the next round trip, at least one. The replies of the previous round trip are still valid.</summary>
     protected abstract void AddParts();
 
-    /// <summary>Adds a part for a shard to the current round, and returns the buffer for that part's request.</summary>
+    /// <summary>Adds a sub-request for a shard to the current round trip, and returns the buffer to write it into.</summary>
     protected ByteBuffer AddPart(RoutedShard shard)
     {
         Asked.Add(shard);
         return client.Forwarder.FanOut.AddPart(request, client.Lanes.Of(shard)).Bytes;
     }
 
-    /// <summary>The shards that have slots. If none has, the home shard, which replies with the error.</summary>
+    /// <summary>The shards that have slots. If none has, the shard that runs the client's commands without keys, which replies with the error.</summary>
     protected List<RoutedShard> ListOwners() => [.. Shards.All.Where(shard => shard.HasSlots).DefaultIfEmpty(client.Lanes.Home!.Shard)];
 
     protected void Continue(long pauseMs = 0)

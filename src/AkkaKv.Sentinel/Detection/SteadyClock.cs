@@ -20,10 +20,10 @@ internal sealed class SteadyClock(long now)
     /// <summary>How long this process was paused before the last reading, in milliseconds; 0 for less than <see cref="PauseMinMs"/>.</summary>
     public long PausedMs { get; private set; }
 
-    /// <summary>By how much the steady time is ahead of the host's, in milliseconds.</summary>
+    /// <summary>By how many milliseconds this clock, which leaves out pauses and backward jumps, is ahead of the host's clock.</summary>
     public long AheadMs => _differenceMs;
 
-    /// <summary>Converts the host's time to steady time.</summary>
+    /// <summary>Converts the host's time to this clock's time, which leaves out pauses and backward jumps.</summary>
     public long Read(long now)
     {
         WentBack = now < _last;
@@ -38,7 +38,7 @@ internal sealed class SteadyClock(long now)
         return now + _differenceMs;
     }
 
-    /// <summary>Sets the steady time at which the next reading is expected, and returns it as the host's time.</summary>
+    /// <summary>Sets the time on this clock at which the next reading is expected, and returns it as a time on the host's clock.</summary>
     public long Expect(long time)
     {
         _expectedAt = time - _differenceMs;

@@ -58,7 +58,7 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
         var won = (monitor.Voters.Includes(monitor.Identity.Id) ? 1 : 0) + CountAnswers(granted: true);
         if (monitor.LeaderEpoch != failover.Epoch || monitor.Leader != monitor.Identity.Id)
         {
-            // A newer epoch's candidate has this sentinel's vote by now.
+            // By now this sentinel has voted for a candidate of a newer epoch.
             failover.Abort("-failover-abort-not-elected");
         }
         else if (won >= monitor.NeededVotes || IsOverriddenByUser())
@@ -94,7 +94,7 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
         }));
     }
 
-    /// <summary>With a quorum, a replica's link stays down until its master leads. Until then the link does not show whether that master has a lease.</summary>
+    /// <summary>With a quorum, a replica's link stays down until its master has verified that it has every acknowledged write. Until then the link does not show whether that master has a lease.</summary>
     private bool IsMasterWaitingForAnother => QuorumReplicaSelection.IsNeeded(monitor) && monitor.Master.ReportedRole == InstanceRole.Replica;
 
     /// <summary>Whether a majority is out of reach even with all outstanding votes.</summary>

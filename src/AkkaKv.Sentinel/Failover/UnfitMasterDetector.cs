@@ -1,9 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Decides that a master counts as down although it answers PING: it does not belong to its shard any more, or, with a quorum, it cannot serve and the other
-/// data nodes could, or it must not lead after an accepted loss.
-/// </summary>
+/// <summary>Decides that a master counts as down although it answers PING. That is so if it no longer belongs to its shard. With a quorum it is also so if the master cannot serve but the other data nodes could, or if it must not be the master after an accepted data loss.</summary>
 /// <remarks>
 /// A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, further attempts back off exponentially.
 /// </remarks>
@@ -31,7 +28,7 @@ internal sealed class UnfitMasterDetector(MonitorState monitor)
             (_master, _blockedSince, _hasTried) = (master, null, false);
         }
 
-        // A mark of a newer epoch shows that a master has reached a majority since: the next obstacle is a new incident.
+        // A newer epoch in the master's report shows that a master has reached a majority since, so the next problem is a new incident.
         if (master.Quorum?.Epoch > _blockedEpoch)
         {
             (_attempts, _hasTried) = (0, false);

@@ -148,7 +148,7 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>The master counts its lease from when it asked, so the time that a request has waited is deducted from the grant.</summary>
+    /// <summary>The master measures its lease from the time of its request, so the time that the request has waited here is deducted from the grant.</summary>
     private void Grant(LeaseRequest request, long arrivedAt)
     {
         if (!_monitor.MasterEpoch.Allows(request))
@@ -269,12 +269,7 @@ internal sealed class LeaseGrantor
             && hello.FailoverEpoch == _monitor.LeaderEpoch;
     }
 
-    /// <summary>
-    /// A refused reconnection after a broken link proves that the process is gone, if no proxy can have refused it. An attempt that started before this
-    /// process's first grant does not count: it may have been meant for its predecessor at the same address. A rejecting firewall looks the same while the
-    /// master is alive. A quorum guarantees that reads are never stale, so there the grant runs until it expires, unless <see cref="ProcessExitDetector"/> has
-    /// a proof.
-    /// </summary>
+    /// <summary>A refused reconnection after a broken link proves that the master's process is gone, if no proxy can have refused it. An attempt that started before that process's first lease grant does not count: it may have been meant for an earlier process at the same address. A rejecting firewall looks the same while the master is alive. A quorum guarantees that reads are never stale, so with a quorum the grant runs until it expires, unless <see cref="ProcessExitDetector"/> proves the exit.</summary>
     private bool IsDead(LeaseRequest holder) => holder.IsDirect
         && holder.Epoch == 0
         && _monitor.Settings.TrustHardEvidence

@@ -20,7 +20,7 @@ public abstract record LeaseMessage(string MasterName, string RunId, int Term);
 public sealed record LeaseRequest(string MasterName, string RunId, int Term, long AskedAt, HostPort Address, bool IsDirect)
     : LeaseMessage(MasterName, RunId, Term)
 {
-    /// <summary>The master epoch that the sender claims, larger than that of any earlier master of the shard; 0 without a quorum.</summary>
+    /// <summary>The master epoch that the sender requests, larger than that of any earlier master of the shard; 0 without a quorum.</summary>
     public long Epoch { get; init; }
 
     /// <summary>
@@ -29,7 +29,7 @@ public sealed record LeaseRequest(string MasterName, string RunId, int Term, lon
     /// </summary>
     public bool Establishes { get; init; }
 
-    /// <summary>The beacon of the master's process (see <see cref="ProcessExitDetector"/>); empty: it has none.</summary>
+    /// <summary>The name of the master process's liveness beacon, by which a sentinel on the same machine detects its exit (see <see cref="ProcessExitDetector"/>); empty if it has none.</summary>
     public string Beacon { get; init; } = "";
 
     /// <summary>

@@ -15,7 +15,7 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
     /// <summary>The node has not loaded its files yet, so its epoch and offset are meaningless.</summary>
     public bool IsLoading { get; init; }
 
-    /// <summary>The node has keys, but no quorum mark that dates them.</summary>
+    /// <summary>The node has keys, but no master epoch that shows how recent they are.</summary>
     public bool HasUnmarkedKeys { get; init; }
 
     /// <summary>The node is a master that cannot reach a majority of the members.</summary>

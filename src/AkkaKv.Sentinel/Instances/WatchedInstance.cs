@@ -42,7 +42,7 @@ internal abstract class WatchedInstance
     /// <summary>Whether the instance has recently pushed its status.</summary>
     public bool PushesStatus => StatusAt is { } at && Monitor.Now - at <= 3 * Monitor.Timings.StatusPeriodMs;
 
-    /// <summary>The instance's latest state was requested at this time or later, which decides whether its offset is fresh enough to compare.</summary>
+    /// <summary>The earliest time at which the instance's latest known state can have been requested. It decides whether the instance's offset is fresh enough to compare.</summary>
     public long? RefreshAskedAt { get; set; }
 
     /// <summary>The instance's quorum member state; null if the shard has no quorum.</summary>
@@ -58,7 +58,7 @@ internal abstract class WatchedInstance
 
     public long DownSince { get; private set; }
 
-    /// <summary>The instance was down or restarted since it last had its configured role, so no current leader has ordered the role that it reports.</summary>
+    /// <summary>The instance was down or has restarted since it last had its configured role, so its reported role does not come from a running failover.</summary>
     public bool CameBack { get; set; }
 
     public bool ScriptKillSent => ScriptKillSentAt is not null;

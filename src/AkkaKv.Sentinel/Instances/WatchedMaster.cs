@@ -39,7 +39,7 @@ internal sealed class WatchedMaster : WatchedInstance
     /// <summary>The master answers, but counts as down (<see cref="UnfitMasterDetector"/>).</summary>
     public bool IsDeposed { get; set; }
 
-    /// <summary>The master is deposed because it is cut off from the data nodes or the sentinels, so it cannot be its own successor.</summary>
+    /// <summary>The master counts as down because it is cut off from the data nodes or the sentinels, so the failover must not choose it again.</summary>
     public bool IsBlocked { get; set; }
 
     /// <summary>A quorum of sentinels sees the master down.</summary>

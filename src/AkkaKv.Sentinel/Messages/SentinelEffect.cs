@@ -103,7 +103,7 @@ public sealed record CrashProcess : SentinelEffect;
 /// <param name="Replicas">The number of the master's known replicas.</param>
 /// <param name="Sentinels">The number of sentinels known to watch the master, this sentinel included.</param>
 /// <param name="ConfigEpoch">The epoch in which the master's address was decided.</param>
-/// <param name="InTilt">Whether this monitor distrusts its clock.</param>
+/// <param name="InTilt">Whether the master's monitor is in TILT mode, in which it distrusts its clock.</param>
 public sealed record MasterSummary(
     string Name, string Status, HostPort Address, int Replicas, int Sentinels, long ConfigEpoch, bool InTilt)
 {

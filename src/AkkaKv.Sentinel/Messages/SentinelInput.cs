@@ -19,7 +19,7 @@ public sealed record LinkOpened(int Link) : SentinelInput
     public string LocalHost { get; init; } = "";
 }
 
-/// <summary>An instance was reached at this address by its host name.</summary>
+/// <summary>An instance's host name was resolved to this address, and the instance was reached there.</summary>
 public sealed record HostNameResolved(string Name, string Address) : SentinelInput;
 
 /// <summary>Why a link was lost or could not be opened.</summary>

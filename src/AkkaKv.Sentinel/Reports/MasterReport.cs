@@ -32,7 +32,7 @@ public sealed record MasterReport(
     /// <summary>The number of quorum members, of which a majority confirms each write; 0 without a quorum.</summary>
     public int DataNodesCounting { get; init; }
 
-    /// <summary>Whether the quorum may have acknowledged writes that no accepted loss covers.</summary>
+    /// <summary>Whether the quorum may have acknowledged writes whose loss no user has accepted.</summary>
     public bool HasPast { get; init; }
 
     /// <summary>Builds the report on the master that a monitor watches.</summary>

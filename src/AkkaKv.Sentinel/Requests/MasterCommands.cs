@@ -113,7 +113,7 @@ public static class MasterCommands
         }
         else if (!monitor.MayVote)
         {
-            // Redis has no such case: this sentinel may have voted in the next epoch before it lost its state.
+            // This sentinel may have voted in the next epoch before it lost its state. Redis has no equivalent error.
             reply.Error("TRYAGAIN This Sentinel started without its state and has not heard from all the others yet");
         }
         else

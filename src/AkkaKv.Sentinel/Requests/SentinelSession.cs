@@ -64,7 +64,7 @@ public sealed class SentinelSession
     /// <summary>When the last request arrived, in monotonic milliseconds.</summary>
     public long LastRequestAt { get; private set; }
 
-    /// <summary>The last command, in COMMAND's form.</summary>
+    /// <summary>The name of the client's last command, spelled as COMMAND lists it.</summary>
     public string LastCommand { get; private set; } = "NULL";
 
     /// <summary>The name that the client gave itself; empty for none.</summary>

@@ -50,7 +50,7 @@ public sealed class ClusterHistoryEvidenceSet
         }
     }
 
-    /// <summary>Forgets the nodes that have fallen silent. The other members of this class reflect the last call.</summary>
+    /// <summary>Forgets the data nodes that have fallen silent. The other properties and methods of this class reflect the state after the last call.</summary>
     public void Expire(long now)
     {
         if (now < _expireAt)

@@ -84,13 +84,13 @@ public sealed class SlotMapConsensus
     /// <summary>The newest chosen map that this sentinel knows; null: none yet.</summary>
     public SlotMap? Chosen { get; private set; }
 
-    /// <summary>The version of the map that this sentinel has accepted last: a newer one than <see cref="Chosen"/> may be the cluster's already.</summary>
+    /// <summary>The version of the slot map that this sentinel accepted last. It may be newer than <see cref="Chosen"/>, and already be the cluster's map.</summary>
     public long AcceptedVersion => _memory.Accepted?.Version ?? 0;
 
     /// <summary>All voters have reported that there has never been a map, so the cluster may be bootstrapped with automatically assigned shards.</summary>
     public bool HasNone => _hasNone && Witnesses?.HasPast != true;
 
-    /// <summary>The data nodes' evidence; call <see cref="WitnessesChanged"/> after it changes. Null: there are no data nodes to ask.</summary>
+    /// <summary>The data nodes' reports on whether the cluster has existed before; call <see cref="WitnessesChanged"/> after they change. Null if there are no data nodes to ask.</summary>
     public ClusterHistoryEvidenceSet? Witnesses { get; init; }
 
     /// <summary>Why this sentinel has no slot map yet, worded for an operator; null if it has a map, or the cluster has none.</summary>
@@ -226,7 +226,7 @@ public sealed class SlotMapConsensus
 
         Remember(new SlotConsensusState(proposed.Ballot.Following(), proposed.Ballot, proposed.Map));
 
-        // If the proposer does not finish, this sentinel must: its lease grants name this version from now on.
+        // If the proposer does not complete the ballot, this sentinel must, because its lease grants now require masters to have this slot map version.
         if (proposed.Map.Version > (Chosen?.Version ?? 0))
         {
             _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
@@ -275,7 +275,7 @@ public sealed class SlotMapConsensus
         return true;
     }
 
-    /// <summary>Only the pause after a ballot grows. <see cref="ForgottenMs"/> depends on the limit of the ballot itself.</summary>
+    /// <summary>Only the pause after a ballot grows, not the ballot's timeout, because <see cref="ForgottenMs"/> depends on that timeout.</summary>
     private void SetDeadlines()
     {
         _ballotEndsAt = _now + BallotMaxMs + _pauses.DrawShort();

@@ -24,7 +24,7 @@ public sealed class ClusterIdChoice(string myId, IReadOnlyList<string> voters)
     private long? _recordedSince;
     private long? _blankSince;
 
-    /// <summary>Another sentinel has announced itself without an id: it says <see cref="ClusterIds.Pending"/>, or nothing.</summary>
+    /// <summary>Records that another sentinel has announced itself without a cluster id: it reported <see cref="ClusterIds.Pending"/>, or nothing.</summary>
     public void HearSentinel(string sentinelId, string clusterId, long now) => _sentinels[sentinelId] = (clusterId, now);
 
     /// <summary>A data node has announced itself.</summary>

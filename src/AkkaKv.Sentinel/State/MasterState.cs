@@ -37,7 +37,7 @@ public sealed record MasterState(
     /// <summary>Another sentinel named the same master, or a failover chose it, so it is not a configuration mistake.</summary>
     public bool IsConfirmed { get; init; }
 
-    /// <summary>Which master had the last epoch of a quorum; see <see cref="MasterEpoch"/>.</summary>
+    /// <summary>The last master epoch granted in a shard with a quorum, and the master that got it; see <see cref="MasterEpoch"/>.</summary>
     public MasterEpoch MasterEpoch { get; init; } = MasterEpoch.None;
 
     /// <summary>When this state was written, a node other than the master had an unexpired lease.</summary>
